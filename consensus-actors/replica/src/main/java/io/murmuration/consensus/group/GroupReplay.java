@@ -55,13 +55,30 @@ public final class GroupReplay {
      * @throws IllegalArgumentException if it is damaged or of a newer release
      */
     public void read(LogStore log, Function<SnapshotMeta, Chunks> contents) {
+        read(log, contents, log.lastIndex());
+    }
+
+    /** Returns what {@link GroupReplica#abandon} would for a log of the store. */
+    public FrozenGroup freeze(LogStore log, Function<SnapshotMeta, Chunks> contents) {
+        read(log, contents, Math.min(log.lastIndex(), log.hardState().commit()));
+        return GroupImage.withEntries(
+                new FrozenGroup(
+                        GroupSettings.STORE,
+                        state.index(),
+                        state.term(),
+                        state.machine().version(),
+                        state.freeze()),
+                log);
+    }
+
+    private void read(LogStore log, Function<SnapshotMeta, Chunks> contents, long last) {
         SnapshotMeta newest = log.snapshot();
         configuration = log.configuration();
         if (newest != null) {
             state.restore(contents.apply(newest), newest.index(), newest.term());
         }
-        while (state.index() < log.lastIndex()) {
-            log.entries(state.index() + 1, log.lastIndex() + 1, PART_BYTES).forEach(this::apply);
+        while (state.index() < last) {
+            log.entries(state.index() + 1, last + 1, PART_BYTES).forEach(this::apply);
         }
     }
 

@@ -88,6 +88,27 @@ class RecoveredGroupsTest {
     }
 
     @Test
+    void aClaimantWithoutRoomLeavesItsStoreToAReplicaThatHasLess() {
+        try (Platform platform = withLease()) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            write(platform, spare, "kept");
+            platform.pass(A_WHILE);
+            platform.cutOff(List.of(spare), true);
+            platform.await(voters.get(0).coordination.kv().put("only", "on voters"));
+            platform.pass(Duration.ofSeconds(1));
+            platform.crash(voters.subList(0, 2));
+            platform.cutOff(List.of(spare), false);
+
+            voters.get(2).disk.fill();
+            platform.pass(RECOVERY);
+
+            assertThat(platform.await(spare.coordination.kv().get("only"))).isPresent();
+            assertThat(read(platform, spare)).isEqualTo("kept");
+        }
+    }
+
+    @Test
     void aGroupOutlivesAClaimantThatIsLostBeforeItsFirstBackup() {
         try (Platform platform = withLease()) {
             List<Instance> voters = threeVoters(platform);

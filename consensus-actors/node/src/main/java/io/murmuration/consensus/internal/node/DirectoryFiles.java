@@ -11,9 +11,11 @@ import io.murmuration.consensus.life.NodeFiles;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record DirectoryFiles(CoordinationActor node, NodeDirectory directory, TransientStorage storage, String endpoint)
         implements NodeFiles {
+
+    private static final Duration SLOW = Duration.ofSeconds(5);
 
     @Override
     public Standing standing() {
@@ -91,9 +95,24 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
         ClusterRecord former = claim.former();
         // A person has chosen what a restored cluster has.
         boolean asksOthers = former != null && !GenerationNote.isRestored(directory.note());
+        AtomicBoolean isFetched = new AtomicBoolean();
+        node.after(
+                SLOW,
+                () -> node.aside(
+                        () -> directory.whileOpen(() -> {
+                            // After the build, a replica may have the log again.
+                            if (!isFetched.get()) {
+                                storage.leaveStore(claim, self.node());
+                            }
+                            return true;
+                        }),
+                        done -> {},
+                        closed -> {}));
         node.recovery.fetchLogs(
-                asksOthers ? Objects.requireNonNull(former).clustersWithLogs() : List.of(),
-                (groups, lacking) -> node.aside(() -> storage.build(claim, self, groups, wallMicros), then, failed));
+                asksOthers ? Objects.requireNonNull(former).clustersWithLogs() : List.of(), (groups, lacking) -> {
+                    isFetched.set(true);
+                    node.aside(() -> storage.build(claim, self, groups, wallMicros), then, failed);
+                });
     }
 
     @Override

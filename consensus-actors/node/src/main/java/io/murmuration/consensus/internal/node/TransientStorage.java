@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.ClusterRecovery;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
@@ -10,6 +11,9 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
@@ -20,9 +24,14 @@ import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.life.NodeFiles.Built;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.log.ReplicaIdentity;
+import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.session.SessionTable;
+import io.murmuration.consensus.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -53,6 +62,9 @@ final class TransientStorage {
 
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
+
+    /** The end of the log that {@link #leaveStore} has saved last. */
+    private Parking.Log left = Parking.Log.NONE;
 
     TransientStorage(
             CoordinationSettings settings,
@@ -164,9 +176,49 @@ final class TransientStorage {
      * @param groups the logs of other nodes
      */
     Built build(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) throws IOException {
-        return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
-                ? fromReplica(claim, self, groups, wallMicros)
-                : fromBackup(claim, self, groups, wallMicros));
+        try {
+            return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
+                    ? fromReplica(claim, self, groups, wallMicros)
+                    : fromBackup(claim, self, groups, wallMicros));
+        } catch (LogException e) {
+            leaveStore(claim, self.node());
+            throw e;
+        }
+    }
+
+    /**
+     * Saves the closed log of the store for a claim that is slow or has failed. A replica that has
+     * less claims after its turn, and then continues from that backup.
+     */
+    void leaveStore(Claim claim, String node) {
+        ClusterRecord former = claim.former();
+        try {
+            directory.whileOpen(() -> claim.replica() != null
+                    && former != null
+                    && directory.standing() instanceof Standing.Initialised own
+                    && own.clusterId() == former.cluster()
+                    && saveLog(own, node));
+        } catch (RuntimeException e) {
+            LOG.error("the store of this node cannot be saved for another claimant: reason={}", e.getMessage());
+        }
+    }
+
+    private boolean saveLog(Standing.Initialised own, String node) {
+        ReplicaIdentity identity = new ReplicaIdentity(own.clusterId(), own.replicaId());
+        try (SegmentedLog files = logs().open(Coordination.STORE, identity)) {
+            Parking.Log end =
+                    new Parking.Log(own.replicaId(), files.term(files.lastIndex()), files.lastIndex(), List.of());
+            if (!end.equals(left)) {
+                SessionTable sessions = new SessionTable();
+                Store store = new Store(sessions);
+                FrozenGroup state = new GroupReplay(store, sessions)
+                        .freeze(files, meta -> files.snapshots().open(meta).chunks());
+                Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
+                Backup.Head head = new Backup.Head(own.clusterId(), node, now, false, GroupLogs.foundedIn(store));
+                left = save(new Backup(head, List.of(state)), false, own.clusterId(), bytes -> {}) == null ? left : end;
+            }
+            return end.equals(left);
+        }
     }
 
     private boolean hasBetterBackup(Claim claim) {

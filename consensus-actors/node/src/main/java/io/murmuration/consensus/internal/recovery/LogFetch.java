@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class LogFetch {
     /** A node whose disk hangs must not stop the recovery. */
     private static final long READ_NANOS = Duration.ofMinutes(2).toNanos();
 
+    private static final long SILENT_NANOS = Duration.ofSeconds(30).toNanos();
     private static final Duration NOTICED = Duration.ofSeconds(5);
 
     /** A log in an offer. Its copy has the parts that have arrived. */
@@ -45,6 +47,7 @@ final class LogFetch {
 
     private final Replicas replicas;
     private final BiConsumer<FormerGroups, String> then;
+    private final Predicate<DiscoveredNode> isHeard;
     private final FormerGroups groups;
     private final PriorityQueue<Row> rows;
     private final List<String> awaited = new ArrayList<>();
@@ -54,10 +57,16 @@ final class LogFetch {
 
     /**
      * @param clusters whose logs count, the newest first
+     * @param isHeard whether gossip shows that a node runs, and may have such logs
      * @param then also gets which better log was offered, and has not arrived; empty if none
      */
-    LogFetch(Replicas replicas, List<Long> clusters, BiConsumer<FormerGroups, String> then) {
+    LogFetch(
+            Replicas replicas,
+            List<Long> clusters,
+            Predicate<DiscoveredNode> isHeard,
+            BiConsumer<FormerGroups, String> then) {
         this.replicas = replicas;
+        this.isHeard = isHeard;
         this.then = then;
         groups = new FormerGroups(clusters);
         rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
@@ -67,7 +76,7 @@ final class LogFetch {
         nodes.forEach(node -> askForOffers(node, FIRST_ANSWER));
         replicas.after(NOTICED, () -> {
             if (!awaited.isEmpty()) {
-                LOG.info("the next cluster waits until nodes have read the logs of their groups: nodes={}", awaited);
+                LOG.info("the next cluster waits for the logs of groups: nodes={}", awaited);
             }
         });
         copyNext();
@@ -83,14 +92,15 @@ final class LogFetch {
     private void askForOffer(DiscoveredNode node, long cluster, Duration within, long startNanos) {
         ask(node, cluster, 0, within, answer -> {
             // A node that has answered before may be restarting.
-            long patienceNanos = answer != null ? READ_NANOS : within.equals(ANSWER) ? ANSWER.toNanos() : 0;
+            boolean isExpected = within.equals(ANSWER) || isHeard.test(node);
+            long patienceNanos = answer != null ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
             if (answer != null && answer.length > 0) {
                 addRows(node, cluster, ByteBuffer.wrap(answer));
             } else if (replicas.nowNanos() - startNanos < patienceNanos) {
-                replicas.after(PAUSE, () -> askForOffer(node, cluster, ANSWER, startNanos));
+                replicas.after(PAUSE, () -> askForOffer(node, cluster, answer == null ? within : ANSWER, startNanos));
                 return;
             } else {
-                LOG.info("a node has given no logs of groups to the next cluster: node={}", node.name());
+                LOG.warn("a node has given no logs of groups to the next cluster: node={}", node.name());
             }
             awaited.remove(node.name());
             copyNext();

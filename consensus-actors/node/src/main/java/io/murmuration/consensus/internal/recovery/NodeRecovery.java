@@ -33,6 +33,7 @@ import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,7 +170,14 @@ public final class NodeRecovery {
                         && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
                         && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.ENDED)
                 .toList();
-        new LogFetch(replicas, clusters, (groups, lacking) -> {
+        Predicate<DiscoveredNode> isHeard = each -> view != null
+                && !view.isolated()
+                && view.member(each.name())
+                        .filter(member -> member.state() == MemberState.ALIVE)
+                        .isPresent()
+                && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.OUT
+                && (Peers.clusterOf(each) == 0 || clusters.contains(Peers.clusterOf(each)));
+        new LogFetch(replicas, clusters, isHeard, (groups, lacking) -> {
                     if (!closed) {
                         then.accept(groups, lacking);
                     }
