@@ -38,6 +38,7 @@ public final class FormerGroups {
     /**
      * A state of a group.
      *
+     * @param cluster 0 for a state that a backup may have inherited from an earlier cluster
      * @param end its replica is 0 for the state in a backup
      * @param parts of a {@link GroupImage}
      * @param origin where it comes from, for people
@@ -97,6 +98,9 @@ public final class FormerGroups {
     /** Returns whether this state would be kept. */
     public boolean lacks(Copy copy) {
         Copy known = best.get(copy.name());
+        if (known != null && (known.cluster() == 0 || copy.cluster() == 0)) {
+            return copy.end().isAheadOf(known.end());
+        }
         return known == null || order().compare(copy, known) < 0;
     }
 
@@ -114,7 +118,8 @@ public final class FormerGroups {
                 found.add(Copy.of(group, content, 0, "a backup"));
             }
         });
-        found.forEach(each -> offer(each.in(checked.head().clusterId())));
+        Backup.Head head = checked.head();
+        found.forEach(each -> offer(head.missing().contains(each.name()) ? each : each.in(head.clusterId())));
     }
 
     public void removeIf(Predicate<Copy> unwanted) {
