@@ -144,7 +144,7 @@ public final class ClusterRecovery {
         if (directory.standing() instanceof Standing.Initialised former) {
             try {
                 return recover(former, addresses, quiet);
-            } catch (LogException e) {
+            } catch (LogException | OutOfMemoryError e) {
                 directory.giveUpSuccessor();
                 throw e;
             } catch (IllegalArgumentException unreadable) {

@@ -109,7 +109,30 @@ class RecoveredGroupsTest {
     }
 
     @Test
-    void aGroupOutlivesAClaimantThatIsLostBeforeItsFirstBackup() {
+    void aSecondRecoveryTakesTheLogThatTheFirstHasSetAside() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1\nstore.quota = 1 MiB")) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            // The store has no room to park the group.
+            write(platform, spare, "x".repeat(900_000));
+            platform.await(spare.coordination.kv().put("large", "x".repeat(500_000)));
+            platform.pass(A_WHILE);
+            platform.crash(voters.subList(0, 2));
+            platform.pass(A_WHILE);
+            platform.await(spare.coordination.recovery().recover());
+            platform.pass(A_WHILE);
+            platform.crash(voters.subList(2, 3));
+            platform.pass(A_WHILE);
+
+            platform.await(spare.coordination.recovery().recover());
+
+            assertThat(read(platform, spare)).hasSize(900_000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aGroupOutlivesAClaimantThatIsLostBeforeItsFirstBackup(int seconds) {
         try (Platform platform = withLease()) {
             List<Instance> voters = threeVoters(platform);
             Instance spare = platform.start(1).get(0);
@@ -124,6 +147,7 @@ class RecoveredGroupsTest {
                     "it has claimed",
                     () -> !ArbiterTest.status(voters.get(2)).loss().isEmpty());
 
+            platform.pass(Duration.ofSeconds(seconds));
             platform.crash(voters.subList(2, 3));
             platform.pass(RECOVERY);
 

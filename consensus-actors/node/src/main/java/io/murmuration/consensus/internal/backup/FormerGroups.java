@@ -14,6 +14,7 @@ import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class FormerGroups {
 
+    /** The size of the parts of a copy. */
+    public static final int PART_BYTES = 256 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(FormerGroups.class);
 
     /**
@@ -51,9 +55,28 @@ public final class FormerGroups {
         }
 
         private static Copy of(Backup.Group group, Chunks content, long replica, String origin) {
-            List<byte[]> parts = GroupImage.parts(content);
+            List<byte[]> parts = evenly(content);
             long last = group.index() + GroupImage.countEntries(GroupImage.chunks(parts));
             return new Copy(0, group, new Parking.Log(replica, group.term(), last, List.of()), parts, origin);
+        }
+
+        /** A snapshot is one large part, and each entry a small one. */
+        private static List<byte[]> evenly(Chunks content) {
+            List<byte[]> parts = new ArrayList<>();
+            ByteArrayOutputStream last = new ByteArrayOutputStream();
+            content.writeTo((bytes, length) -> {
+                for (int from = 0; from < length; ) {
+                    if (last.size() == PART_BYTES) {
+                        parts.add(last.toByteArray());
+                        last.reset();
+                    }
+                    int count = Math.min(length - from, PART_BYTES - last.size());
+                    last.write(bytes, from, count);
+                    from += count;
+                }
+            });
+            parts.add(last.toByteArray());
+            return parts;
         }
 
         private Copy in(long other) {

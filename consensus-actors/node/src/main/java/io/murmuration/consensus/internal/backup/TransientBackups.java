@@ -173,7 +173,8 @@ public final class TransientBackups {
         }
     }
 
-    private Backup.Head headOf(String name) throws IOException {
+    /** Reads only the beginning of a backup, which no checksum has confirmed then. */
+    public Backup.Head headOf(String name) throws IOException {
         try (InputStream in = open(name)) {
             return new BackupReader(in).head();
         }

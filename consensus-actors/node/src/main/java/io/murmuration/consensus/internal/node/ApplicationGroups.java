@@ -96,6 +96,8 @@ final class ApplicationGroups {
     /** Whether another node copies the logs, to build the next cluster. */
     private boolean isPaused;
 
+    private Duration untilUnused = UNUSED;
+
     /** Why the store has last refused a log, since a decommission has begun. */
     private @Nullable CoordinationException refusal;
 
@@ -552,7 +554,12 @@ final class ApplicationGroups {
 
     /** Gives the store the logs that the application does not run, so that other nodes can. */
     void parkUnusedLater() {
-        withLogs().forEach(this::parkIfUnused);
+        withLogs().forEach(name -> parkIfUnused(name, untilUnused));
+    }
+
+    /** The application has had its time in an earlier cluster. This node may have the only logs. */
+    void expectNoMore() {
+        untilUnused = PAUSE;
     }
 
     /** Another node runs a group that this one does not, and may need its log. */
@@ -605,16 +612,17 @@ final class ApplicationGroups {
         });
     }
 
-    private void parkIfUnused(String name) {
+    private void parkIfUnused(String name, Duration delay) {
+        Duration next = Duration.ofMillis(Math.min(2 * delay.toMillis(), UNUSED.toMillis()));
         called.put(GroupId.of(name), false);
-        after(UNUSED, () -> {
+        after(delay, () -> {
             if (!mayStart() || wanted.containsKey(name)) {
                 return;
             }
             // A node with a volume uses room in the store only if another node runs the group.
             boolean isNeeded = host.isTransient() || called.getOrDefault(GroupId.of(name), false);
             if (!isNeeded || !busy.add(name)) {
-                parkIfUnused(name);
+                parkIfUnused(name, next);
             } else {
                 needed(name)
                         .thenCompose(state ->
@@ -622,7 +630,7 @@ final class ApplicationGroups {
                         .thenAccept(isDone -> {
                             busy.remove(name);
                             if (!isDone) {
-                                parkIfUnused(name);
+                                parkIfUnused(name, next);
                             }
                         });
             }

@@ -3,7 +3,6 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
 import io.murmuration.consensus.bootstrap.Arbitration.Claim;
-import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -12,8 +11,6 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -92,9 +89,6 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
         long replica = new SplittableRandom(node.runtime.seeds().getAsLong()).nextLong(1, Long.MAX_VALUE);
         ReplicaAddress self = new ReplicaAddress(replica, node.membership.self().name(), endpoint, FeatureLevel.NEWEST);
         long wallMicros = node.runtime.wallMicros().getAsLong();
-        ClusterRecord former = claim.former();
-        // A person has chosen what a restored cluster has.
-        boolean asksOthers = former != null && !GenerationNote.isRestored(directory.note());
         AtomicBoolean isFetched = new AtomicBoolean();
         node.after(
                 SLOW,
@@ -108,11 +102,13 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
                         }),
                         done -> {},
                         closed -> {}));
-        node.recovery.fetchLogs(
-                asksOthers ? Objects.requireNonNull(former).clustersWithLogs() : List.of(), (groups, lacking) -> {
+        node.aside(
+                () -> storage.clustersWithLogs(claim),
+                clusters -> node.recovery.fetchLogs(clusters, fetched -> {
                     isFetched.set(true);
-                    node.aside(() -> storage.build(claim, self, groups, wallMicros), then, failed);
-                });
+                    node.aside(() -> storage.build(claim, self, fetched, wallMicros), then, failed);
+                }),
+                failed);
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.internal.backup.TransientFounding;
+import io.murmuration.consensus.internal.recovery.LogFetch;
 import io.murmuration.consensus.life.NodeFiles.Built;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.FileErrors;
@@ -166,6 +167,29 @@ final class TransientStorage {
         }
     }
 
+    /** Returns the clusters whose logs of groups may have more than a claim has without them. */
+    List<Long> clustersWithLogs(Claim claim) {
+        ClusterRecord former = claim.former();
+        // A person has chosen what a restored cluster has.
+        return former == null || GenerationNote.isRestored(directory.note()) || lacksNothing(former)
+                ? List.of()
+                : former.clustersWithLogs();
+    }
+
+    private boolean lacksNothing(ClusterRecord former) {
+        ClusterRecord.Saved last = former.backup();
+        try {
+            return former.isWhole()
+                    && (last == null
+                            || Objects.requireNonNull(backups)
+                                    .headOf(last.file())
+                                    .missing()
+                                    .isEmpty());
+        } catch (IOException reportedByTheBuild) {
+            return false;
+        }
+    }
+
     GroupLogs logs() {
         return new GroupLogs(directory, log);
     }
@@ -173,16 +197,22 @@ final class TransientStorage {
     /**
      * Replaces the files by those of a cluster whose only voter is this node. Logs are closed.
      *
-     * @param groups the logs of other nodes
+     * @param fetched the logs of other nodes
      */
-    Built build(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) throws IOException {
+    Built build(Claim claim, ReplicaAddress self, LogFetch.Result fetched, long wallMicros) throws IOException {
+        FormerGroups groups = fetched.groups();
         try {
+            if (fetched.isReachable()) {
+                leaveStore(claim, self.node());
+                throw new IOException(fetched.lacking());
+            }
             return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros));
-        } catch (LogException e) {
+        } catch (LogException | OutOfMemoryError e) {
+            groups.removeIf(any -> true);
             leaveStore(claim, self.node());
-            throw e;
+            throw new IOException(e instanceof LogException ? e.getMessage() : "this process needs more heap", e);
         }
     }
 
@@ -198,7 +228,7 @@ final class TransientStorage {
                     && directory.standing() instanceof Standing.Initialised own
                     && own.clusterId() == former.cluster()
                     && saveLog(own, node));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for another claimant: reason={}", e.getMessage());
         }
     }

@@ -61,6 +61,7 @@ final class VoterNode implements NodeProcess {
     private final @Nullable TransientBackups backups;
 
     private @Nullable ReplicaHost hosts;
+    private boolean hasJoined;
 
     /** @param place null if the node has no arbiter */
     VoterNode(CoordinationActor node, NodeDirectory directory, Transport transport, @Nullable Arbiter place) {
@@ -251,6 +252,9 @@ final class VoterNode implements NodeProcess {
                 arbiter == null ? null : arbiter.backups(life::saved));
         ReplicaHost created = new ReplicaHost(node.getContext(), home, node.news);
         hosts = created;
+        if (hasJoined) {
+            created.groups.expectNoMore();
+        }
         node.news.beginAgain();
         if (settings.isTransient()) {
             created.tree().whenWanted(() -> node.execute(life::changed));
@@ -266,6 +270,7 @@ final class VoterNode implements NodeProcess {
 
     @Override
     public void joined(long cluster, long replica) {
+        hasJoined = true;
         node.news.join(new Joined(cluster, replica), settings.isTransient());
         node.wantTick();
     }

@@ -1,6 +1,8 @@
 package io.murmuration.consensus.internal.recovery;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
@@ -14,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,20 @@ import org.slf4j.LoggerFactory;
  * cluster. It asks all of them for their {@link LogOffer}, and copies one log of each group. Only
  * the node's actor uses it.
  */
-final class LogFetch {
+public final class LogFetch {
+
+    /**
+     * What a fetch has got.
+     *
+     * @param lacking why a better log has not arrived; empty if none is known
+     * @param isReachable whether that log is on a node that answers, so that no claim may drop it
+     */
+    public record Result(FormerGroups groups, String lacking, boolean isReachable) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFetch.class);
 
     /** A node that has lost its fellow members may still take them for live. */
-    private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
 
     private static final Duration ANSWER = Duration.ofSeconds(15);
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -46,7 +55,7 @@ final class LogFetch {
     private record Row(DiscoveredNode node, long offer, int firstPart, int parts, Copy copy) {}
 
     private final Replicas replicas;
-    private final BiConsumer<FormerGroups, String> then;
+    private final Consumer<Result> then;
     private final Predicate<DiscoveredNode> isHeard;
     private final FormerGroups groups;
     private final PriorityQueue<Row> rows;
@@ -55,16 +64,14 @@ final class LogFetch {
     /** The logs whose copies have failed. */
     private final List<Row> interrupted = new ArrayList<>();
 
+    /** Why a log cannot be copied although its node answers; empty if nothing is in the way. */
+    private String obstacle = "";
+
     /**
      * @param clusters whose logs count, the newest first
      * @param isHeard whether gossip shows that a node runs, and may have such logs
-     * @param then also gets which better log was offered, and has not arrived; empty if none
      */
-    LogFetch(
-            Replicas replicas,
-            List<Long> clusters,
-            Predicate<DiscoveredNode> isHeard,
-            BiConsumer<FormerGroups, String> then) {
+    LogFetch(Replicas replicas, List<Long> clusters, Predicate<DiscoveredNode> isHeard, Consumer<Result> then) {
         this.replicas = replicas;
         this.isHeard = isHeard;
         this.then = then;
@@ -74,9 +81,11 @@ final class LogFetch {
 
     void start(List<DiscoveredNode> nodes) {
         nodes.forEach(node -> askForOffers(node, FIRST_ANSWER));
+        // The timer must not keep the copies in the heap.
+        List<String> slow = awaited;
         replicas.after(NOTICED, () -> {
-            if (!awaited.isEmpty()) {
-                LOG.info("the next cluster waits for the logs of groups: nodes={}", awaited);
+            if (!slow.isEmpty()) {
+                LOG.info("the next cluster waits for the logs of groups: nodes={}", slow);
             }
         });
         copyNext();
@@ -96,7 +105,7 @@ final class LogFetch {
             long patienceNanos = answer != null ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
             if (answer != null && answer.length > 0) {
                 addRows(node, cluster, ByteBuffer.wrap(answer));
-            } else if (replicas.nowNanos() - startNanos < patienceNanos) {
+            } else if (obstacle.isEmpty() && replicas.nowNanos() - startNanos < patienceNanos) {
                 replicas.after(PAUSE, () -> askForOffer(node, cluster, answer == null ? within : ANSWER, startNanos));
                 return;
             } else {
@@ -123,27 +132,34 @@ final class LogFetch {
     }
 
     private void copyNext() {
-        if (awaited.isEmpty()) {
-            rows.removeIf(row -> !groups.lacks(row.copy()));
-            if (rows.isEmpty()) {
-                then.accept(
-                        groups,
-                        interrupted.stream()
-                                .map(Row::copy)
-                                .filter(groups::lacks)
-                                .map(each -> "group '" + each.name() + "' needs " + each.origin()
-                                        + ", which has not arrived")
-                                .findFirst()
-                                .orElse(""));
-            } else {
-                Row next = rows.remove();
-                LOG.info(
-                        "copying a log: group={} node={} parts={}",
-                        next.copy().name(),
-                        next.node().name(),
-                        next.parts());
-                copy(next);
-            }
+        if (!awaited.isEmpty()) {
+            return;
+        }
+        rows.removeIf(row -> !groups.lacks(row.copy()));
+        Row next = rows.poll();
+        long held = groups.all().stream().mapToLong(each -> each.parts().size()).sum();
+        if (next != null
+                && (held + next.parts()) * FormerGroups.PART_BYTES
+                        > Runtime.getRuntime().maxMemory() / 2) {
+            obstacle = "the logs of the groups take more than half of the heap of this process";
+        }
+        if (!obstacle.isEmpty()) {
+            then.accept(new Result(new FormerGroups(), obstacle, true));
+        } else if (next == null) {
+            String lacking = interrupted.stream()
+                    .map(Row::copy)
+                    .filter(groups::lacks)
+                    .map(each -> "group '" + each.name() + "' needs " + each.origin() + ", which has not arrived")
+                    .findFirst()
+                    .orElse("");
+            then.accept(new Result(groups, lacking, false));
+        } else {
+            LOG.info(
+                    "copying a log: group={} node={} parts={}",
+                    next.copy().name(),
+                    next.node().name(),
+                    next.parts());
+            copy(next);
         }
     }
 
@@ -184,11 +200,12 @@ final class LogFetch {
     /** Passes null unless the node answers. */
     private void ask(DiscoveredNode node, long index, int part, Duration within, Consumer<byte @Nullable []> next) {
         String endpoint = node.nodeAdvertisement().endpoint();
-        replicas.ask(
-                List.of(endpoint),
-                id -> new Request.CopyState(id, index, part),
-                within,
-                replies -> next.accept(
-                        replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null));
+        replicas.ask(List.of(endpoint), id -> new Request.CopyState(id, index, part), within, replies -> {
+            CoordinationException refusal = replies.failures().get(endpoint);
+            if (refusal != null && refusal.reason() == Reason.CHANGE_REFUSED) {
+                obstacle = node.name() + " cannot read the logs of its groups (" + refusal.getMessage() + ")";
+            }
+            next.accept(replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null);
+        });
     }
 }

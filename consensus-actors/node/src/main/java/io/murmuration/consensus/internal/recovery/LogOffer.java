@@ -4,10 +4,9 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
-import io.murmuration.consensus.machine.ChunkReader;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.security.internal.BoundedMap;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives the logs of this node's groups of applications to a node that builds the next cluster,
@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
  */
 final class LogOffer {
 
-    private static final int PART_BYTES = 1 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(LogOffer.class);
     private static final int ROW_BYTES = 1 + 5 * Long.BYTES + Integer.BYTES;
     private static final int MOST_OFFERS = 4;
     private static final Duration LOOK = Duration.ofSeconds(1);
@@ -72,9 +72,16 @@ final class LogOffer {
                         .filter(each -> each.id() == request.index())
                         .findAny()
                         .orElse(null);
-        List<byte[]> parts = offer == null || offer.parts().isCompletedExceptionally()
-                ? List.of()
-                : offer.parts().getNow(List.of(new byte[0]));
+        Throwable failure = offer != null && offer.parts().isDone()
+                ? offer.parts().handle((parts, why) -> why).join()
+                : null;
+        if (failure != null) {
+            offers.values().remove(offer);
+            String why = GroupClient.causeOf(failure).toString();
+            LOG.error("the logs of this node cannot be given to the next cluster: reason={}", why);
+            return new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why, 0);
+        }
+        List<byte[]> parts = offer == null ? List.of() : offer.parts().getNow(List.of(new byte[0]));
         return request.offset() < 0 || request.offset() >= parts.size()
                 ? new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.COMPACTED, "it has no such copy", 0)
                 : new Response.Done(request.id(), 0, 0, parts.get((int) request.offset()));
@@ -137,7 +144,7 @@ final class LogOffer {
         List<byte[]> parts = new ArrayList<>();
         parts.add(rows.array());
         for (Copy each : groups.all()) {
-            List<byte[]> content = evenly(each.parts());
+            List<byte[]> content = each.parts();
             parts.addAll(content);
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))
@@ -147,16 +154,6 @@ final class LogOffer {
                     .putLong(each.end().replica())
                     .putLong(each.end().index())
                     .putInt(content.size());
-        }
-        return parts;
-    }
-
-    /** A snapshot is one large part, and each entry a small one. */
-    private static List<byte[]> evenly(List<byte[]> uneven) {
-        ChunkReader content = new ChunkReader(GroupImage.chunks(uneven));
-        List<byte[]> parts = new ArrayList<>();
-        for (long left = uneven.stream().mapToLong(part -> part.length).sum(); left > 0; left -= PART_BYTES) {
-            parts.add(Objects.requireNonNull(content.read((int) Math.min(left, PART_BYTES))));
         }
         return parts;
     }

@@ -21,8 +21,10 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.consensus.life.GoneVoters;
+import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
@@ -48,7 +50,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +165,7 @@ public final class NodeRecovery {
     }
 
     /** Runs a {@link LogFetch} among the live members. */
-    public void fetchLogs(List<Long> clusters, BiConsumer<FormerGroups, String> then) {
+    public void fetchLogs(List<Long> clusters, Consumer<LogFetch.Result> then) {
         List<DiscoveredNode> others = nodes.stream()
                 .filter(each -> !each.name().equals(name())
                         && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
@@ -176,10 +177,10 @@ public final class NodeRecovery {
                         .filter(member -> member.state() == MemberState.ALIVE)
                         .isPresent()
                 && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.OUT
-                && (Peers.clusterOf(each) == 0 || clusters.contains(Peers.clusterOf(each)));
-        new LogFetch(replicas, clusters, isHeard, (groups, lacking) -> {
+                && clusters.contains(Peers.clusterOf(each));
+        new LogFetch(replicas, clusters, isHeard, fetched -> {
                     if (!closed) {
-                        then.accept(groups, lacking);
+                        then.accept(fetched);
                     }
                 })
                 .start(others);
@@ -534,13 +535,13 @@ public final class NodeRecovery {
         founding = next;
         Executor aside = system.dispatchers().lookup(Aside.WORK);
         NewCluster created = new NewCluster(next, directory::successorDisk, node.logSettings());
-        BiConsumer<FormerGroups, String> recover = (groups, lacking) -> {
+        Consumer<LogFetch.Result> recover = fetched -> {
             try {
-                if (!lacking.isEmpty()) {
-                    throw new IOException(lacking);
+                if (!fetched.lacking().isEmpty()) {
+                    throw new IOException(fetched.lacking());
                 }
                 LatestBackup backup = latest.call().orElse(null);
-                ClusterRecovery.Sources sources = new ClusterRecovery.Sources(backup, groups, false);
+                ClusterRecovery.Sources sources = new ClusterRecovery.Sources(backup, fetched.groups(), false);
                 ClusterRecovery.Continued done = ClusterRecovery.recover(
                         directory, created, new ReplicaAddress(1, name, endpoint), quiet, sources);
                 String taken = backup == null || done.ofBackup().isEmpty()
@@ -551,7 +552,7 @@ public final class NodeRecovery {
                     ofBackup = taken;
                     startOver(next);
                 });
-            } catch (Exception e) {
+            } catch (Exception | OutOfMemoryError e) {
                 LOG.error("recovery failed: reason={}", e.getMessage());
                 node.execute(() -> {
                     notFounded = " could not recover its log: " + e.getMessage()
@@ -564,8 +565,26 @@ public final class NodeRecovery {
                 });
             }
         };
-        node.stopReplicas(() ->
-                fetchLogs(List.of(former), (groups, lacking) -> aside.execute(() -> recover.accept(groups, lacking))));
+        node.stopReplicas(
+                () -> fetchLogs(lineageOf(former, directory), fetched -> aside.execute(() -> recover.accept(fetched))));
+    }
+
+    /** Returns a cluster, and the last two that it continues and this node has had a log of. */
+    private static List<Long> lineageOf(long cluster, NodeDirectory directory) {
+        List<Long> all = new ArrayList<>(List.of(cluster));
+        try {
+            directory.forEachLogAside((group, disk) -> {
+                long former = group.equals(Coordination.STORE)
+                        ? SegmentedLog.identity(disk).clusterId()
+                        : cluster;
+                if (!all.contains(former) && ClusterIdLineage.continues(cluster, former)) {
+                    all.add(1, former);
+                }
+            });
+        } catch (IOException | LogException e) {
+            LOG.warn("the logs of earlier clusters may be left out: reason={}", e.getMessage());
+        }
+        return all.stream().limit(3).toList();
     }
 
     /** Lets the node report that it takes no part any more. */
