@@ -3,11 +3,10 @@ package io.murmuration.lab.build;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.agent.cli.Murmuration;
+import io.murmuration.agent.demo.FreePorts;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -48,12 +48,10 @@ final class ShopInstances implements AutoCloseable {
         this.jar = jar;
         this.database = database;
         this.folder = folder;
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (DatagramSocket gossip = new DatagramSocket(0, loopback);
-                ServerSocket http = new ServerSocket(0, 1, loopback)) {
-            gossipPort = gossip.getLocalPort();
-            httpPort = http.getLocalPort();
-        }
+        // An instance may draw an ephemeral port for Raft before its web server starts.
+        List<Integer> ports = FreePorts.find(2, new SplittableRandom());
+        gossipPort = ports.get(0);
+        httpPort = ports.get(1);
         assertThat(Murmuration.commandLine().execute("keys", "shop", "--shared", "--out", folder.toString()))
                 .isZero();
     }
