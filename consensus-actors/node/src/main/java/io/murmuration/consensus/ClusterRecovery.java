@@ -79,11 +79,11 @@ public final class ClusterRecovery {
     public record Continued(Recovered recovered, List<String> ofBackup) {}
 
     /**
-     * What a recovery has beside the directory.
+     * The sources of a recovery, apart from the node's directory.
      *
      * @param groups the logs of other nodes
-     * @param isClaim whether the node recovers by itself. It has then found that the backup has no
-     *     more of the store, and nobody would repair a damaged log of a group
+     * @param isClaim whether the node recovers by itself. It then takes the store from its log, and
+     *     skips a damaged log of a group
      */
     @InternalApi
     public record Sources(@Nullable LatestBackup backup, FormerGroups groups, boolean isClaim) {

@@ -41,7 +41,7 @@ public final class Members implements MembershipListener {
 
     /**
      * The removal of a member. Gossip says that it has left, but it was dead before, or this node
-     * heard nobody.
+     * was isolated.
      *
      * @param hasMoved whether a member of its name now runs on another host
      * @param isReported whether the store shows it

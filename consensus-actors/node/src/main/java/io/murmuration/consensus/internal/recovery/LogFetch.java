@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class LogFetch {
 
     /**
-     * What a fetch has got.
+     * The result of a fetch.
      *
      * @param lacking why a better log has not arrived; empty if none is known
      * @param isReachable whether that log is on a node that answers, so that no claim may drop it
