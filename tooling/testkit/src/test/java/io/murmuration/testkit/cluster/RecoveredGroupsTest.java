@@ -12,6 +12,7 @@ import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.node.GroupBootstrap;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -233,6 +234,8 @@ class RecoveredGroupsTest {
             platform.restart(first, disk);
             platform.pass(RECOVERY);
             Instance second = platform.start(1).get(0);
+            assertThat(platform.await(GroupBootstrap.founded(second.coordination.kv())))
+                    .containsExactly("memo");
             second.coordination.run(Memo.REPLICATED);
             platform.pass(RECOVERY);
 
