@@ -335,6 +335,23 @@ class ServicesTest {
     }
 
     @Test
+    void aMemberThatLeavesWhileItIsTakenForDeadIsNotRemoved(Cluster cluster) {
+        Node observer = cluster.node(2);
+        Services services = services(observer);
+        cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.PASSING, 0));
+        cluster.faults().isolate(cluster.node(1));
+        cluster.time().advance(Duration.ofSeconds(30));
+        assertThat(found(cluster, observer)).isEmpty();
+
+        cluster.faults().heal();
+        cluster.await(cluster.node(1).membership().leave());
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        assertThat(cluster.await(services.list("billing")).get(0).health()).isEqualTo(Health.PASSING);
+        assertThat(found(cluster, observer)).hasSize(1);
+    }
+
+    @Test
     void anInstanceStaysCriticalIfTheNameOfItsRemovedNodeReturnsOnAnotherHost(Cluster cluster) {
         Members members = Members.of(cluster.node(2).membership(), true);
         ExternalInstances external =

@@ -47,7 +47,7 @@ final class Leaving {
             }
             waiting.putIfAbsent(other.name(), other);
         }
-        leaveRecord = table.self().record.with(MemberState.LEFT);
+        leaveRecord = recordOfLeave();
         table.join(leaveRecord, null, node.nowNanos());
         memberUpdates.enqueue(table.self());
         memberUpdates.rounds().sendToAll();
@@ -57,6 +57,17 @@ final class Leaving {
         timeoutAt = node.nowNanos() + node.settings.upkeep().leaveTimeout().toNanos();
         sendLeave();
         return false;
+    }
+
+    /**
+     * Members that this node misses may take it for dead. A higher incarnation refutes that, so
+     * that they can tell its leave from a removal.
+     */
+    private MemberRecord recordOfLeave() {
+        MemberRecord own = table.self().record;
+        boolean refutes = own.incarnation() < UpdateFilter.MAX_INCARNATION
+                && table.all().stream().anyMatch(each -> !each.answering && each.state() != MemberState.LEFT);
+        return new MemberRecord(own.id(), own.incarnation() + (refutes ? 1 : 0), MemberState.LEFT, own.attributes());
     }
 
     private void sendLeave() {

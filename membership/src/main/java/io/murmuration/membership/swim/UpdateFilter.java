@@ -24,7 +24,7 @@ final class UpdateFilter {
     private static final int MAX_ANSWERS = 256;
 
     /** No node reaches this incarnation by refuting. A higher one is an error or an attack. */
-    private static final long MAX_INCARNATION = 1L << 40;
+    static final long MAX_INCARNATION = 1L << 40;
 
     /** How long after its start a node counts as new to the cluster, in running time. */
     private static final long NEWCOMER_NANOS = 10_000_000_000L;

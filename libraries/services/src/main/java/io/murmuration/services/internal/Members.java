@@ -41,7 +41,7 @@ public final class Members implements MembershipListener {
 
     /**
      * The removal of a member. Gossip says that it has left, but it was dead before, or this node
-     * was isolated.
+     * was isolated. A member that leaves by itself then raises its incarnation.
      *
      * @param hasMoved whether a member of its name now runs on another host
      * @param isReported whether the store shows it
@@ -157,6 +157,7 @@ public final class Members implements MembershipListener {
         if (member.state() == MemberState.LEFT
                 && before != null
                 && before.id().equals(member.id())
+                && before.incarnation() == member.incarnation()
                 && (before.state() == MemberState.DEAD || (before.isLive() && view.isolated()))) {
             removed(member);
         } else if (member.isLive()
