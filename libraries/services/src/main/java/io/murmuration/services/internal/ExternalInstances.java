@@ -142,9 +142,10 @@ public final class ExternalInstances {
         return change(service, id, before -> before.map(known -> known.with(health, reason)), OptionalLong.empty());
     }
 
-    /** This node has removed a member. */
-    public void removed(Member member) {
+    /** This node has removed a member. Completes once the store shows it, or a try has failed. */
+    public CompletionStage<Boolean> removed(Member member) {
         members.removed(member);
+        return reportAllOf(member.name());
     }
 
     /**

@@ -56,8 +56,13 @@ final class MembersCommand implements Callable<Integer> {
         NodeClient client = address.connect(System.getenv());
         PrintWriter out = spec.commandLine().getOut();
         if (removed != null) {
-            client.send(
+            JsonNode gone = client.send(
                     "DELETE", new RequestPath("/members").with("name", removed).toString(), new byte[0]);
+            if (gone.has("warning")) {
+                spec.commandLine()
+                        .getErr()
+                        .println("warning: " + gone.get("warning").asText());
+            }
         }
         if (!watch) {
             show(client.get("/members"), out);

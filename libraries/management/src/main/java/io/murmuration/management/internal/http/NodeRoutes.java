@@ -25,6 +25,12 @@ final class NodeRoutes {
 
     static final long NODE_SECONDS = 5;
 
+    private static final long STORE_SECONDS = 3;
+
+    private static final String NOT_STORED = "the member is removed, but the store has not recorded that yet. Its"
+            + " external instances return to rotation if the running members end first. Keep this node running"
+            + " until the store works, or deregister them then";
+
     private final ManagedNode node;
     private final ConsensusReadiness consensus;
     private final Supplier<List<Metric>> endpoint;
@@ -45,14 +51,31 @@ final class NodeRoutes {
             String name = query.required("name");
             query.refuseOthers();
             Member gone = await(node.remove(name));
-            // No event shows the removal of a member that had left.
-            node.store().ifPresent(store -> store.services().external().removed(gone));
-            return Answer.json(200, MembersJson.plain(gone));
+            ObjectNode json = MembersJson.plain(gone);
+            return Answer.json(200, isStored(gone) ? json : json.put("warning", NOT_STORED));
         } catch (IllegalArgumentException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return Answer.error(409, String.valueOf(cause.getMessage()));
+        }
+    }
+
+    /** Tells the catalogue, since no event shows the removal of a member that had left. */
+    private boolean isStored(Member gone) throws InterruptedException {
+        try {
+            if (node.store().isPresent()) {
+                node.store()
+                        .get()
+                        .services()
+                        .external()
+                        .removed(gone)
+                        .toCompletableFuture()
+                        .get(STORE_SECONDS, TimeUnit.SECONDS);
+            }
+            return true;
+        } catch (ExecutionException | TimeoutException triedAgainLater) {
+            return false;
         }
     }
 

@@ -69,7 +69,8 @@ final class Routes {
         // Returns the metrics as JSON, in `figures`. Labels follow the name, as in
         // `murmuration_members.alive`.
         answer("GET", "/stats", NODE, USER, own::stats);
-        // name: Removes a dead member. The status is 409 if the member is not dead.
+        // name: Removes a dead member. The status is 409 if the member is not dead. The answer has
+        // a `warning` if the store has not recorded the removal yet.
         answer("DELETE", "/members", NODE, MEMBERS, own::remove);
         // Lists the members as this node sees them.
         answer("GET", "/members", NODE, USER, own::members);

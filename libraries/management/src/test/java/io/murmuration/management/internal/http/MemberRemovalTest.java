@@ -7,20 +7,25 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.management.Management;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Member;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-time")
 class MemberRemovalTest {
@@ -35,23 +40,56 @@ class MemberRemovalTest {
         register("alpha", 1, 0);
         register("beta", 2, 0);
         register("beta", 3, MemoryNode.get(NODE.coordination().leases().grant(Duration.ofHours(1))));
-        ActorSystem<Void> beta = startBeta();
+        ActorSystem<Void> beta = startBeta(NODE.membership());
         try {
-            await().atMost(PATIENCE).until(MemberRemovalTest::betaLives);
+            await().atMost(PATIENCE).until(() -> betaLives(NODE.membership()));
             NODE.ask(409, "DELETE", "/members?name=beta", "");
             assertThat(ports()).containsExactly(1, 2, 3);
         } finally {
             beta.terminate();
         }
-        await().atMost(PATIENCE).until(() -> !betaLives());
+        await().atMost(PATIENCE).until(() -> !betaLives(NODE.membership()));
 
         NODE.ask(200, "DELETE", "/members?name=beta", "");
 
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(ports()).containsExactly(1, 3));
     }
 
-    private static ActorSystem<Void> startBeta() {
-        Member seed = NODE.membership().view().member("alpha").orElseThrow();
+    @Test
+    void aRemovalThatTheStoreHasNotRecordedSaysSo(@TempDir Path folder) throws IOException {
+        Config config = ConfigFactory.parseString("""
+                murmuration.membership { name = waiting, bind.port = 0 }
+                murmuration.consensus { storage = memory, expect = 3, bind.port = 0 }
+                murmuration.management { bind.port = 0, run-dir = "%s" }
+                """.formatted(folder));
+        ActorSystem<Void> waiting =
+                ActorSystem.create(Behaviors.empty(), "service", config.withFallback(ConfigFactory.load()));
+        try {
+            InetSocketAddress address = MemoryNode.get(Management.get(waiting).start());
+            Coordination.get(waiting).start();
+            Membership members = Membership.get(waiting);
+            MemoryNode.get(members.join());
+            ActorSystem<Void> beta = startBeta(members);
+            try {
+                await().atMost(PATIENCE).until(() -> betaLives(members));
+            } finally {
+                beta.terminate();
+            }
+            await().atMost(PATIENCE).until(() -> !betaLives(members));
+
+            String host = "Host: 127.0.0.1:" + address.getPort() + "\r\n";
+            try (RawRequest answer = new RawRequest(address, "DELETE", "/members?name=beta", host, "")) {
+                assertThat(answer.body()).contains("the store has not recorded");
+                assertThat(answer.status()).isEqualTo(200);
+            }
+        } finally {
+            waiting.terminate();
+            waiting.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    private static ActorSystem<Void> startBeta(Membership members) {
+        Member seed = members.view().member(members.view().self()).orElseThrow();
         Config config = ConfigFactory.parseString(
                 "murmuration.membership { name = beta, bind.port = 0, seeds = \"" + seed.address() + "\" }");
         ActorSystem<Void> beta =
@@ -60,8 +98,8 @@ class MemberRemovalTest {
         return beta;
     }
 
-    private static boolean betaLives() {
-        return NODE.membership().view().member("beta").filter(Member::isLive).isPresent();
+    private static boolean betaLives(Membership members) {
+        return members.view().member("beta").filter(Member::isLive).isPresent();
     }
 
     private static void register(String node, int port, long lease) {
