@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.backup;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
@@ -353,11 +354,16 @@ public final class TransientBackups {
                 ? backup
                 : Rotation.inheriting(
                         backup, () -> stream(older.get(older.size() - 1).name()));
+        if (!backup.head().current()) {
+            spareLastBackups(older, name, backup);
+        }
         makeRoom(older, false);
         try {
             put(name, whole, older, progress);
         } catch (IOException e) {
-            failed(e);
+            if (isFull(e)) {
+                makeRoom(older, true);
+            }
             throw e;
         }
         Backup.Group store = backup.store();
@@ -367,6 +373,29 @@ public final class TransientBackups {
         return new Written(
                 new Saved(name, backup.head().clusterId(), store.term(), store.index()),
                 Rotation.surplus(beyond, backup, each -> () -> stream(each)));
+    }
+
+    /**
+     * Takes the last backups of other voters out of those that may be deleted, until the store has
+     * gone beyond them. Their logs may have writes that neither their names nor this backup show.
+     */
+    private void spareLastBackups(List<Entry> older, String name, Backup next) {
+        Parking.Log applied =
+                new Parking.Log(0, next.store().term(), next.store().index(), List.of());
+        Set<String> candidates = new TreeSet<>(older.stream().map(Entry::name).toList());
+        forEachSibling(name, next.head(), candidates, (other, head) -> {
+            if (!head.current()
+                    && !head.node().equals(next.head().node())
+                    && !applied.isAheadOf(
+                            checked(other.name(), verify(other.name())).end())) {
+                older.remove(other);
+            }
+        });
+    }
+
+    private static boolean isFull(IOException failure) {
+        return FileErrors.isFull(failure)
+                || String.valueOf(failure.getMessage()).contains("quota exceeded");
     }
 
     /**
@@ -420,7 +449,7 @@ public final class TransientBackups {
 
     /** A write to the arbiter has failed. If that is full, the next one finds more room. */
     public void failed(IOException failure) {
-        if (FileErrors.isFull(failure) || String.valueOf(failure.getMessage()).contains("quota exceeded")) {
+        if (isFull(failure)) {
             try {
                 Set<String> there = list();
                 List<Entry> all = written(there);
