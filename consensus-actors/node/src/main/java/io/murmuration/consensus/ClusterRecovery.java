@@ -86,12 +86,7 @@ public final class ClusterRecovery {
      *     skips a damaged log of a group
      */
     @InternalApi
-    public record Sources(@Nullable LatestBackup backup, FormerGroups groups, boolean isClaim) {
-
-        public static Sources none() {
-            return new Sources(null, new FormerGroups(), false);
-        }
-    }
+    public record Sources(@Nullable LatestBackup backup, FormerGroups groups, boolean isClaim) {}
 
     private ClusterRecovery(NodeDirectory directory, NewCluster cluster, Sources sources) {
         this.sources = sources;
@@ -115,7 +110,8 @@ public final class ClusterRecovery {
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
         directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
-        return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), Sources.none())
+        Sources none = new Sources(null, new FormerGroups(List.of(), directory.folder()), false);
+        return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), none)
                 .recover(GroupReplay::address, QuietTimes.LEAST);
     }
 
@@ -151,6 +147,8 @@ public final class ClusterRecovery {
                 directory.giveUpSuccessor();
                 throw new LogRefusedException(
                         LogRefusedException.Reason.NEWER_FORMAT, directory.place() + ": " + unreadable.getMessage());
+            } finally {
+                sources.groups().clear();
             }
         }
         throw new LogRefusedException(

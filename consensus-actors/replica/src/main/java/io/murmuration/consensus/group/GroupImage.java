@@ -8,8 +8,10 @@ import io.murmuration.consensus.raft.LogStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The state of an application's group, in a form that needs no state machine: a snapshot, and the
@@ -29,10 +31,14 @@ public final class GroupImage {
     /** Only a replica that catches up has more that it has not applied. */
     private static final long MOST_STORE_ENTRY_BYTES = 64 << 20;
 
+    private static final int PAGE_BYTES = 4 << 20;
+
     private final GroupSnapshot.Header header;
     private final List<byte[]> sessions;
     private final List<byte[]> machine;
-    private final List<byte[]> entries;
+
+    /** Read once and on demand, since a log may be larger than the heap. */
+    private final Chunks entries;
 
     /** @throws IllegalArgumentException if the content is damaged or of a newer release */
     public GroupImage(Chunks content) {
@@ -41,7 +47,7 @@ public final class GroupImage {
         sessions = next(reader);
         List<byte[]> third = next(reader);
         machine = third.size() == 1 && third.get(0).length == 1 ? next(reader) : third;
-        entries = next(reader);
+        entries = reader.hasMore() ? reader.section() : () -> null;
     }
 
     private static List<byte[]> next(GroupSnapshot.Reader reader) {
@@ -93,11 +99,6 @@ public final class GroupImage {
         });
     }
 
-    /** Appends the next entry of the log. */
-    public void add(Entry entry) {
-        entries.add(encode(entry));
-    }
-
     /** A change of the voters becomes an empty entry. */
     private static byte[] encode(Entry entry) {
         byte[] payload = entry.type() == EntryType.CONFIGURATION ? new byte[0] : entry.payload();
@@ -113,11 +114,38 @@ public final class GroupImage {
         return machine.isEmpty() ? 0 : ByteBuffer.wrap(machine.get(0)).getLong();
     }
 
-    public Chunks content() {
-        return entries.isEmpty()
-                ? GroupSnapshot.of(header, chunks(sessions), chunks(machine))
-                : GroupSnapshot.of(
-                        header, chunks(sessions), GroupSnapshot.single(new byte[1]), chunks(machine), chunks(entries));
+    /** Returns the content of the snapshot and these entries, which it reads on demand. */
+    public Chunks content(Iterator<Entry> later) {
+        return later.hasNext()
+                ? GroupSnapshot.of(
+                        header,
+                        chunks(sessions),
+                        GroupSnapshot.single(new byte[1]),
+                        chunks(machine),
+                        () -> later.hasNext() ? encode(later.next()) : null)
+                : GroupSnapshot.of(header, chunks(sessions), chunks(machine));
+    }
+
+    /** Returns the entries of a log after an index. It reads them in pages. */
+    public static Iterator<Entry> entriesAfter(long index, LogStore log) {
+        return new Iterator<>() {
+            private long next = index + 1;
+            private Iterator<Entry> page = Collections.emptyIterator();
+
+            @Override
+            public boolean hasNext() {
+                return next <= log.lastIndex();
+            }
+
+            @Override
+            public Entry next() {
+                if (!page.hasNext()) {
+                    page = log.entries(next, log.lastIndex() + 1, PAGE_BYTES).iterator();
+                }
+                next++;
+                return page.next();
+            }
+        };
     }
 
     /** Returns the snapshot, for a group with a single replica. */
@@ -127,13 +155,17 @@ public final class GroupImage {
         return GroupSnapshot.of(alone, chunks(sessions), chunks(machine));
     }
 
-    /** Returns the entries that follow a snapshot at this index and term. */
-    public List<Entry> entries(long index, long term) {
-        List<Entry> all = new ArrayList<>();
-        for (byte[] each : entries) {
-            all.add(decode(each, index + 1 + all.size(), term));
+    /** Passes the entries in pages, as they follow a snapshot at this index and term. */
+    public void readEntries(long index, long term, Consumer<List<Entry>> taker) {
+        long last = index;
+        for (byte[] each = entries.next(); each != null; ) {
+            List<Entry> page = new ArrayList<>();
+            for (long bytes = 0; each != null && bytes < PAGE_BYTES; each = entries.next()) {
+                page.add(decode(each, ++last, term));
+                bytes += each.length;
+            }
+            taker.accept(page);
         }
-        return all;
     }
 
     /** Reads all of a content, so that {@link #chunks} can give it more than once. */

@@ -272,6 +272,12 @@ public final class NodeDirectory implements AutoCloseable {
         return place.top().place();
     }
 
+    /** Returns the folder for temporary files; null if the directory is not on a disk. */
+    @InternalApi
+    public @Nullable Path folder() {
+        return place instanceof NodeStorage.Real real ? real.directory : null;
+    }
+
     /** Throws {@link LogRefusedException} unless so many new logs, and their state, have room. */
     public void refuseUnlessRoom(LogSettings settings, int logs, long stateBytes) throws IOException {
         LogOpening.refuseUnlessRoom(place.top(), settings, logs, stateBytes);

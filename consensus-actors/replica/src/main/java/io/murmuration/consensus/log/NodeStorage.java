@@ -45,7 +45,7 @@ interface NodeStorage {
 
     /** A directory of the file system. */
     final class Real implements NodeStorage {
-        private final Path directory;
+        final Path directory;
         private final RealDisk top;
 
         Real(Path directory) throws IOException {

@@ -14,6 +14,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.log.LogSettings;
@@ -547,7 +548,7 @@ class ArbiterTest {
                         new NewCluster(77, directory::successorDisk, LogSettings.DEFAULT),
                         new ReplicaAddress(1, serving.name(), "node-1:1"),
                         QuietTimes.LEAST,
-                        ClusterRecovery.Sources.none());
+                        new ClusterRecovery.Sources(null, new FormerGroups(), false));
             }
             Instance late = platform.launch(restored);
             platform.pass(A_WHILE);
@@ -595,7 +596,7 @@ class ArbiterTest {
                         new NewCluster(77, directory::successorDisk, LogSettings.DEFAULT),
                         new ReplicaAddress(1, first.name(), "node-1:1"),
                         QuietTimes.LEAST,
-                        ClusterRecovery.Sources.none());
+                        new ClusterRecovery.Sources(null, new FormerGroups(), false));
             }
             Instance empty = platform.launch(1, "").get(0);
             platform.pass(Duration.ofSeconds(20));

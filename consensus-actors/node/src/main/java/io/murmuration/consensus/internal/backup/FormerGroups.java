@@ -14,15 +14,16 @@ import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FormerGroups {
 
-    /** The size of the parts of a copy. */
-    public static final int PART_BYTES = 256 << 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(FormerGroups.class);
 
     /**
@@ -47,37 +45,7 @@ public final class FormerGroups {
      * @param parts of a {@link GroupImage}
      * @param origin where it comes from, for people
      */
-    public record Copy(long cluster, Backup.Group group, Parking.Log end, List<byte[]> parts, String origin) {
-
-        public static Copy of(FrozenGroup state, long cluster, long replica, String origin) {
-            Backup.Group group = new Backup.Group(state.group(), state.index(), state.term(), state.version());
-            return of(group, state.content(), replica, origin).in(cluster);
-        }
-
-        private static Copy of(Backup.Group group, Chunks content, long replica, String origin) {
-            List<byte[]> parts = evenly(content);
-            long last = group.index() + GroupImage.countEntries(GroupImage.chunks(parts));
-            return new Copy(0, group, new Parking.Log(replica, group.term(), last, List.of()), parts, origin);
-        }
-
-        /** A snapshot is one large part, and each entry a small one. */
-        private static List<byte[]> evenly(Chunks content) {
-            List<byte[]> parts = new ArrayList<>();
-            ByteArrayOutputStream last = new ByteArrayOutputStream();
-            content.writeTo((bytes, length) -> {
-                for (int from = 0; from < length; ) {
-                    if (last.size() == PART_BYTES) {
-                        parts.add(last.toByteArray());
-                        last.reset();
-                    }
-                    int count = Math.min(length - from, PART_BYTES - last.size());
-                    last.write(bytes, from, count);
-                    from += count;
-                }
-            });
-            parts.add(last.toByteArray());
-            return parts;
-        }
+    public record Copy(long cluster, Backup.Group group, Parking.Log end, Spool parts, String origin) {
 
         private Copy in(long other) {
             return new Copy(other, group, end, parts, origin);
@@ -95,15 +63,26 @@ public final class FormerGroups {
     private final Map<String, Copy> best = new TreeMap<>();
 
     private final List<Long> clusters;
+    private final @Nullable Path folder;
 
-    /** Compares the states of all clusters alike. */
+    /** Compares the states of all clusters alike, and keeps them in the heap. */
     public FormerGroups() {
-        this(List.of());
+        this(List.of(), null);
     }
 
-    /** Takes the clusters whose logs count, the newest first. Any other is older. */
-    public FormerGroups(List<Long> clusters) {
+    /**
+     * Keeps the states in files until {@link #clear}.
+     *
+     * @param clusters whose logs count, the newest first. Any other is older
+     * @param folder as for a {@link Spool}
+     */
+    public FormerGroups(List<Long> clusters, @Nullable Path folder) {
         this.clusters = clusters;
+        this.folder = folder;
+    }
+
+    public Spool newSpool() {
+        return new Spool(folder);
     }
 
     public List<Long> clusters() {
@@ -128,25 +107,53 @@ public final class FormerGroups {
     }
 
     public void offer(Copy copy) {
-        if (lacks(copy)) {
-            best.put(copy.name(), copy);
+        Copy dropped = lacks(copy) ? best.put(copy.name(), copy) : copy;
+        if (dropped != null) {
+            dropped.parts().clear();
         }
+    }
+
+    /** Reads a state, and offers it. */
+    public void offer(FrozenGroup state, long cluster, long replica, String origin) {
+        Backup.Group group = new Backup.Group(state.group(), state.index(), state.term(), state.version());
+        offer(copy(group, state.content(), replica, origin).in(cluster));
+    }
+
+    private Copy copy(Backup.Group group, Chunks content, long replica, String origin) {
+        Spool parts = Spool.of(content, folder);
+        long last = group.index() + GroupImage.countEntries(GroupImage.chunks(parts));
+        return new Copy(0, group, new Parking.Log(replica, group.term(), last, List.of()), parts, origin);
     }
 
     /** Offers some groups of a backup; none if it is damaged. */
     void offer(Source backup, Predicate<String> wanted) throws IOException {
         List<Copy> found = new ArrayList<>();
-        Backup.Summary checked = backup.read((group, content) -> {
-            if (!group.name().equals(Coordination.STORE) && wanted.test(group.name())) {
-                found.add(Copy.of(group, content, 0, "a backup"));
-            }
-        });
-        Backup.Head head = checked.head();
+        Backup.Head head;
+        try {
+            head = backup.read((group, content) -> {
+                        if (!group.name().equals(Coordination.STORE) && wanted.test(group.name())) {
+                            found.add(copy(group, content, 0, "a backup"));
+                        }
+                    })
+                    .head();
+        } catch (IOException e) {
+            found.forEach(each -> each.parts().clear());
+            throw e;
+        }
         found.forEach(each -> offer(head.missing().contains(each.name()) ? each : each.in(head.clusterId())));
     }
 
     public void removeIf(Predicate<Copy> unwanted) {
-        best.values().removeIf(unwanted);
+        for (Copy each : all()) {
+            if (unwanted.test(each)) {
+                best.remove(each.name());
+                each.parts().clear();
+            }
+        }
+    }
+
+    public void clear() {
+        removeIf(any -> true);
     }
 
     /** Returns the states, ordered by their groups. */
@@ -164,12 +171,13 @@ public final class FormerGroups {
         }
     }
 
-    /** Creates the log of each group, with this node as its only voter. */
+    /** Creates the log of each group, with this node as its only voter. It uses the parts up. */
     public void continueIn(NewCluster cluster, ReplicaAddress self) {
         for (Copy each : best.values()) {
             FrozenGroup state = each.frozen();
             SnapshotMeta meta = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);
             cluster.takeGroup(each.name(), self, meta, state.content()).close();
+            each.parts().clear();
             LOG.info(
                     "group continues: group={} index={} from={}",
                     each.name(),

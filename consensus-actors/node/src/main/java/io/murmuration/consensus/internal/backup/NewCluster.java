@@ -91,16 +91,18 @@ public final class NewCluster {
         GroupImage image = new GroupImage(content);
         SegmentedLog log = take(group, self.replica(), new InitialSnapshot(start, image.snapshot(self)));
         try {
-            // A founding that is repeated finds some of the entries there.
-            List<Entry> entries = image.entries(start.index(), start.term()).stream()
-                    .filter(entry -> entry.index() > log.lastIndex())
-                    .toList();
-            if (!entries.isEmpty()) {
-                log.append(new StorageAppend(null, entries, null, List.of(), true));
-                log.sync();
-            }
+            image.readEntries(start.index(), start.term(), page -> {
+                // A founding that is repeated finds some of the entries there.
+                List<Entry> entries = page.stream()
+                        .filter(entry -> entry.index() > log.lastIndex())
+                        .toList();
+                if (!entries.isEmpty()) {
+                    log.append(new StorageAppend(null, entries, null, List.of(), true));
+                    log.sync();
+                }
+            });
             return log;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             log.close();
             throw e;
         }

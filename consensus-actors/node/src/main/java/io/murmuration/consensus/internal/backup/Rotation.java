@@ -36,7 +36,7 @@ final class Rotation {
         for (FormerGroups.Copy earlier : groups.all()) {
             FrozenGroup own = next.group(earlier.name());
             if (own != null) {
-                groups.offer(FormerGroups.Copy.of(own, next.head().clusterId(), 0, "this backup"));
+                groups.offer(own, next.head().clusterId(), 0, "this backup");
             }
         }
         Backup all = next;

@@ -14,6 +14,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.DamagedLogException;
@@ -22,7 +23,6 @@ import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.membership.Surroundings;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +34,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +98,11 @@ final class ApplicationGroups {
     private boolean isPaused;
 
     private Duration untilUnused = UNUSED;
+
+    /** The unused logs that are given at one time share this room. */
+    private AtomicLong roomForUnused = roomForLogs();
+
+    private int unusedUnderWay;
 
     /** Why the store has last refused a log, since a decommission has begun. */
     private @Nullable CoordinationException refusal;
@@ -369,7 +375,7 @@ final class ApplicationGroups {
             stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
         } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && busy.add(each.name)) {
             stop(each)
-                    .thenCompose(stopped -> read(each.name))
+                    .thenCompose(stopped -> read(each.name, anyRoom()))
                     .thenCompose(state -> give(state, contentOf(state)))
                     .thenRun(() -> {
                         busy.remove(each.name);
@@ -446,8 +452,9 @@ final class ApplicationGroups {
      */
     CompletionStage<List<State>> states(boolean last) {
         CompletionStage<List<State>> all = CompletableFuture.completedStage(new ArrayList<>());
+        AtomicLong room = last ? anyRoom() : roomForLogs();
         for (String name : withLogs()) {
-            all = all.thenCombine(state(name, last), (states, next) -> {
+            all = all.thenCombine(state(name, last, room), (states, next) -> {
                 states.add(next);
                 return states;
             });
@@ -462,25 +469,25 @@ final class ApplicationGroups {
         return names;
     }
 
-    private CompletionStage<State> state(String name, boolean last) {
+    private CompletionStage<State> state(String name, boolean last, AtomicLong room) {
         HostedReplica each = host.hosted(name);
         if (each == null) {
             // A start that waits for the store has not opened the log.
             return open.contains(name)
-                    ? when(() -> !open.contains(name)).thenCompose(closed -> state(name, last))
-                    : read(name);
+                    ? when(() -> !open.contains(name)).thenCompose(closed -> state(name, last, room))
+                    : read(name, room);
         }
         if (last && each.hasFailed) {
-            return state(name, false)
+            return state(name, false, room)
                     .thenComposeAsync(
                             inHeap -> stop(each)
-                                    .thenCompose(stopped -> read(name))
+                                    .thenCompose(stopped -> read(name, room))
                                     .thenApply(inHeap::orAtLeast),
                             actor);
         }
         if (last && !(each.isOnlyVoter() && each.isReadyLeader())) {
             // Its state machine may lag behind its log, as after a restart.
-            return stop(each).thenCompose(stopped -> read(name));
+            return stop(each).thenCompose(stopped -> read(name, room));
         }
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         each.actor.tell(new RaftActor.Freeze(frozen, last, true));
@@ -492,15 +499,25 @@ final class ApplicationGroups {
                         name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), last))
                 .exceptionallyComposeAsync(
                         notNow -> last
-                                ? stop(each).thenCompose(stopped -> read(name))
+                                ? stop(each).thenCompose(stopped -> read(name, room))
                                 : CompletableFuture.completedStage(State.none(name)),
                         actor);
     }
 
-    private CompletionStage<State> read(String name) {
+    /** Logs may be larger than the heap, and an actor that lacks heap ends the process. */
+    private static AtomicLong roomForLogs() {
+        return new AtomicLong(Runtime.getRuntime().maxMemory() / 2);
+    }
+
+    /** A log that cannot wait for another try is worth that risk. */
+    private static AtomicLong anyRoom() {
+        return new AtomicLong(Long.MAX_VALUE);
+    }
+
+    private CompletionStage<State> read(String name, AtomicLong room) {
         // A node that ends deletes its logs, but not those that it has set aside.
         boolean ends = ended;
-        return withLog(name, () -> ends ? logs.readOrSetAside(name) : logs.read(name))
+        return withLog(name, () -> ends ? logs.readOrSetAside(name) : logs.read(name, room))
                 .handleAsync(
                         (state, failure) -> {
                             if (state == null && host.isRunning()) {
@@ -512,8 +529,8 @@ final class ApplicationGroups {
     }
 
     /** Stops the replica of a group, and completes in the actor with all that it has. */
-    private CompletionStage<State> lastState(String name) {
-        return state(name, true).thenApplyAsync(state -> state, actor);
+    private CompletionStage<State> lastState(String name, AtomicLong room) {
+        return state(name, true, room).thenApplyAsync(state -> state, actor);
     }
 
     /**
@@ -525,7 +542,7 @@ final class ApplicationGroups {
     void parkAll(Set<String> relieved, Runnable then) {
         end().thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
                         .filter(name -> !relieved.contains(name))
-                        .map(name -> needed(name)
+                        .map(name -> needed(name, anyRoom())
                                 .thenCompose(state -> giveUntilDone(state, contentOf(state)))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
@@ -540,7 +557,7 @@ final class ApplicationGroups {
                         actor);
     }
 
-    private CompletionStage<Boolean> giveUntilDone(State state, byte[] content) {
+    private CompletionStage<Boolean> giveUntilDone(State state, List<byte[]> content) {
         return give(state, content).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {
@@ -596,7 +613,7 @@ final class ApplicationGroups {
                                 ? withLog(name, () -> logs.replicaOf(name))
                                         .thenAccept(id -> led.put(name, id))
                                         .thenApply(noted -> true)
-                                : lastState(name).thenCompose(state -> give(state, untilNanos)))
+                                : lastState(name, anyRoom()).thenCompose(state -> give(state, untilNanos)))
                         .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
             }
             return all.thenApply(last -> {
@@ -624,10 +641,14 @@ final class ApplicationGroups {
             if (!isNeeded || !busy.add(name)) {
                 parkIfUnused(name, next);
             } else {
-                needed(name)
+                if (unusedUnderWay++ == 0) {
+                    roomForUnused = roomForLogs();
+                }
+                needed(name, roomForUnused)
                         .thenCompose(state ->
                                 give(state, contentOf(state)).thenApply(isDone -> isDone && state.frozen() != null))
                         .thenAccept(isDone -> {
+                            unusedUnderWay--;
                             busy.remove(name);
                             if (!isDone) {
                                 parkIfUnused(name, next);
@@ -638,12 +659,13 @@ final class ApplicationGroups {
     }
 
     /** Returns the last state, but none of a log without which its group has a leader. */
-    private CompletionStage<State> needed(String name) {
+    private CompletionStage<State> needed(String name, AtomicLong room) {
         if (host.hosted(name) != null) {
-            return lastState(name);
+            return lastState(name, room);
         }
         return isLed(name)
-                .thenCompose(isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name));
+                .thenCompose(
+                        isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name, room));
     }
 
     private CompletionStage<Boolean> isLed(String name) {
@@ -652,17 +674,13 @@ final class ApplicationGroups {
                 .handleAsync((status, failure) -> status != null && status.quorum(), actor);
     }
 
-    private static byte[] contentOf(State state) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private static List<byte[]> contentOf(State state) {
         FrozenGroup frozen = state.frozen();
-        if (frozen != null) {
-            frozen.content().writeTo((part, length) -> out.write(part, 0, length));
-        }
-        return out.toByteArray();
+        return frozen == null ? List.of() : Spool.of(frozen.content(), null);
     }
 
     /** Completes in the actor, with false after a failure. */
-    private CompletionStage<Boolean> give(State state, byte[] content) {
+    private CompletionStage<Boolean> give(State state, List<byte[]> content) {
         String name = state.group();
         if (state.log().replica() == 0) {
             return CompletableFuture.completedStage(true);

@@ -10,6 +10,7 @@ import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.FileErrors;
@@ -20,6 +21,7 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
+import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.ConfigChange;
 import io.murmuration.consensus.raft.ConfigChangeException;
 import io.murmuration.consensus.raft.ConfigChanger;
@@ -32,7 +34,9 @@ import io.murmuration.consensus.store.Store;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +47,6 @@ import org.slf4j.LoggerFactory;
 public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
-    private static final int PART_BYTES = 4 << 20;
 
     /**
      * What a node has of an application's group.
@@ -154,45 +157,63 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         return make(group, new ReplicaIdentity(cluster, random.nextLong(1, Long.MAX_VALUE)));
     }
 
-    /** Reads the closed log of an application's group. Every entry counts as committed. */
-    State read(String group) {
-        return exists(group) ? read(group, directory.logDisk(group)) : State.none(group);
-    }
-
-    private State read(String group, Disk disk) {
+    /**
+     * Reads the closed log of an application's group. Every entry counts as committed.
+     *
+     * @param room the bytes of heap that are left for logs. It takes its own from them
+     */
+    State read(String group, AtomicLong room) {
+        if (!exists(group)) {
+            return State.none(group);
+        }
+        Disk disk = directory.logDisk(group);
         ReplicaIdentity identity = SegmentedLog.identity(disk);
         try (SegmentedLog log = SegmentedLog.open(disk, identity, settings, new SecureRandom())) {
             SnapshotMeta snapshot = log.snapshot();
             if (snapshot == null) {
                 return new State(group, null, endOf(log, List.of()), true);
             }
-            GroupImage image = new GroupImage(log.snapshots().open(snapshot).chunks());
             Configuration last = snapshot.configuration();
             Configuration committed = last;
-            for (long next = snapshot.index() + 1; next <= log.lastIndex(); ) {
-                for (Entry entry : log.entries(next, log.lastIndex() + 1, PART_BYTES)) {
-                    image.add(entry);
-                    // A leader proposes a change only when the one before it is committed.
-                    committed = entry.type() == EntryType.CONFIGURATION ? last : committed;
-                    last = after(last, entry);
-                    committed = next++ <= log.hardState().commit() ? last : committed;
-                }
+            long bytes = 0;
+            for (Iterator<Entry> all = GroupImage.entriesAfter(snapshot.index(), log); all.hasNext(); ) {
+                Entry entry = all.next();
+                bytes += entry.payload().length;
+                // A leader proposes a change only when the one before it is committed.
+                committed = entry.type() == EntryType.CONFIGURATION ? last : committed;
+                last = after(last, entry);
+                committed = entry.index() <= log.hardState().commit() ? last : committed;
             }
+            if (bytes > room.get()) {
+                throw new IllegalStateException("the heap has no room for its " + bytes
+                        + " bytes: run the group on this node, or give it more heap");
+            }
+            room.addAndGet(-bytes);
             List<ReplicaSet> voters = Stream.of(
                             last.voters(), last.outgoing(), committed.voters(), committed.outgoing())
                     .filter(each -> !each.isEmpty())
                     .distinct()
                     .toList();
-            Parking.Log end = endOf(log, voters);
-            FrozenGroup frozen = new FrozenGroup(group, snapshot.index(), end.term(), image.version(), image.content());
-            return new State(group, frozen, end, voters.equals(List.of(ReplicaSet.of(identity.replicaId()))));
+            FrozenGroup frozen = freeze(group, log, snapshot);
+            return new State(
+                    group,
+                    frozen.with(Spool.of(frozen.content(), null)),
+                    endOf(log, voters),
+                    voters.equals(List.of(ReplicaSet.of(identity.replicaId()))));
         }
     }
 
-    /** Does the same, and sets the log aside if that fails. */
+    /** The content can be read only while the log is open. */
+    private static FrozenGroup freeze(String group, SegmentedLog log, SnapshotMeta snapshot) {
+        GroupImage image = new GroupImage(log.snapshots().open(snapshot).chunks());
+        Chunks content = image.content(GroupImage.entriesAfter(snapshot.index(), log));
+        return new FrozenGroup(group, snapshot.index(), log.term(log.lastIndex()), image.version(), content);
+    }
+
+    /** Reads a log of any size, and sets it aside if that fails. */
     State readOrSetAside(String group) {
         try {
-            return read(group);
+            return read(group, new AtomicLong(Long.MAX_VALUE));
         } catch (RuntimeException | OutOfMemoryError e) {
             throw new IllegalStateException("its files are kept in " + directory.setGroupAside(group), e);
         }
@@ -267,11 +288,13 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             if (!group.equals(Coordination.STORE)
                     && hasLog(disk)
                     && SegmentedLog.identity(disk).clusterId() == cluster) {
-                State state = read(group, disk);
-                FrozenGroup frozen = state.frozen();
-                if (frozen != null) {
-                    groups.offer(
-                            FormerGroups.Copy.of(frozen, cluster, state.log().replica(), "the log of this node"));
+                ReplicaIdentity identity = SegmentedLog.identity(disk);
+                try (SegmentedLog log = SegmentedLog.open(disk, identity, settings, new SecureRandom())) {
+                    SnapshotMeta snapshot = log.snapshot();
+                    if (snapshot != null) {
+                        groups.offer(
+                                freeze(group, log, snapshot), cluster, identity.replicaId(), "the log of this node");
+                    }
                 }
             }
         } catch (RuntimeException e) {

@@ -18,7 +18,6 @@ import io.murmuration.consensus.store.StoreCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +32,6 @@ import java.util.stream.Stream;
  */
 record ParkedGroup(String name, long revision, Parking parking) {
 
-    private static final int PART_BYTES = 256 << 10;
     private static final int DELETIONS = 64;
 
     static Bytes key(String name) {
@@ -70,20 +68,17 @@ record ParkedGroup(String name, long revision, Parking parking) {
     }
 
     /** Gives a log, whose content is a {@link GroupImage}. */
-    CompletionStage<ParkedGroup> give(Kv kv, Parking.Log log, byte[] content) {
+    CompletionStage<ParkedGroup> give(Kv kv, Parking.Log log, List<byte[]> content) {
         if (revision == 0) {
             // Parts that fill the store can then be deleted without a further key.
             return set(kv, parking).thenCompose(created -> created.give(kv, log, content));
         }
-        int parts = log.isAheadOf(parking.best()) ? (content.length + PART_BYTES - 1) / PART_BYTES : 0;
-        CompletionStage<Long> written = parts > 1 ? room(kv, content.length) : CompletableFuture.completedStage(0L);
+        int parts = log.isAheadOf(parking.best()) ? content.size() : 0;
+        long bytes = content.stream().mapToLong(part -> part.length).sum();
+        CompletionStage<Long> written = parts > 1 ? room(kv, bytes) : CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
-            int from = part * PART_BYTES;
-            Bytes key = partKey(log, part);
-            written = written.thenCompose(before -> {
-                byte[] value = Arrays.copyOfRange(content, from, Math.min(content.length, from + PART_BYTES));
-                return change(kv, Stream.of(new Op.Put(key, Bytes.wrap(value), 0, false)));
-            });
+            Op put = new Op.Put(partKey(log, part), Bytes.wrap(content.get(part)), 0, false);
+            written = written.thenCompose(before -> change(kv, Stream.of(put)));
         }
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
     }

@@ -210,9 +210,11 @@ final class TransientStorage {
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros));
         } catch (LogException | OutOfMemoryError e) {
-            groups.removeIf(any -> true);
+            groups.clear();
             leaveStore(claim, self.node());
             throw new IOException(e instanceof LogException ? e.getMessage() : "this process needs more heap", e);
+        } finally {
+            groups.clear();
         }
     }
 

@@ -118,8 +118,13 @@ final class VoterNode implements NodeProcess {
         awaitPause(closed);
         return closed.thenApplyAsync(
                 now -> directory.whileOpen(() -> {
-                    FormerGroups groups = new FormerGroups();
-                    logs.offerTo(groups, cluster, any -> false);
+                    FormerGroups groups = new FormerGroups(List.of(), directory.folder());
+                    try {
+                        logs.offerTo(groups, cluster, any -> false);
+                    } catch (OutOfMemoryError e) {
+                        groups.clear();
+                        throw e;
+                    }
                     return groups;
                 }),
                 node.getContext().getSystem().dispatchers().lookup(Aside.WORK));

@@ -9,6 +9,7 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
+import io.murmuration.consensus.internal.backup.Spool;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -68,14 +69,14 @@ public final class LogFetch {
     private String obstacle = "";
 
     /**
-     * @param clusters whose logs count, the newest first
+     * @param groups receives the logs
      * @param isHeard whether gossip shows that a node runs, and may have such logs
      */
-    LogFetch(Replicas replicas, List<Long> clusters, Predicate<DiscoveredNode> isHeard, Consumer<Result> then) {
+    LogFetch(Replicas replicas, FormerGroups groups, Predicate<DiscoveredNode> isHeard, Consumer<Result> then) {
         this.replicas = replicas;
         this.isHeard = isHeard;
         this.then = then;
-        groups = new FormerGroups(clusters);
+        this.groups = groups;
         rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
     }
 
@@ -125,7 +126,7 @@ public final class LogFetch {
                     new String(name, StandardCharsets.US_ASCII), in.getLong(), in.getLong(), in.getLong());
             Parking.Log end = new Parking.Log(in.getLong(), group.term(), in.getLong(), List.of());
             int parts = in.getInt();
-            Copy copy = new Copy(cluster, group, end, new ArrayList<>(), "the log of " + node.name());
+            Copy copy = new Copy(cluster, group, end, groups.newSpool(), "the log of " + node.name());
             rows.add(new Row(node, offer, first, parts, copy));
             first += parts;
         }
@@ -137,14 +138,9 @@ public final class LogFetch {
         }
         rows.removeIf(row -> !groups.lacks(row.copy()));
         Row next = rows.poll();
-        long held = groups.all().stream().mapToLong(each -> each.parts().size()).sum();
-        if (next != null
-                && (held + next.parts()) * FormerGroups.PART_BYTES
-                        > Runtime.getRuntime().maxMemory() / 2) {
-            obstacle = "the logs of the groups take more than half of the heap of this process";
-        }
         if (!obstacle.isEmpty()) {
-            then.accept(new Result(new FormerGroups(), obstacle, true));
+            groups.clear();
+            then.accept(new Result(groups, obstacle, true));
         } else if (next == null) {
             String lacking = interrupted.stream()
                     .map(Row::copy)
@@ -164,7 +160,16 @@ public final class LogFetch {
     }
 
     private void copy(Row row) {
-        List<byte[]> parts = row.copy().parts();
+        Spool parts = row.copy().parts();
+        long held = groups.all().stream()
+                .mapToLong(each -> each.parts().heapBytes())
+                .sum();
+        if (held + parts.heapBytes() > Runtime.getRuntime().maxMemory() / 2) {
+            obstacle = "neither the disk of this node nor half of its heap has room for the logs of the groups";
+            parts.clear();
+            copyNext();
+            return;
+        }
         if (parts.size() == row.parts()) {
             groups.offer(row.copy());
             copyNext();

@@ -7,15 +7,16 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.security.internal.BoundedMap;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +42,30 @@ final class LogOffer {
     /** The other node may first wait for a slow one, or copy from it. */
     private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** @param parts the rows, and then the contents of the groups */
-    private record Offer(long id, CompletableFuture<List<byte[]>> parts) {}
+    private record Offer(long id, CompletableFuture<FormerGroups> groups) {
+
+        /** Returns the rows for 0, and then the parts of the groups; null beyond them. */
+        byte @Nullable [] part(long number) {
+            if (number <= 0 || !groups.isDone()) {
+                return number != 0 ? null : groups.isDone() ? rows(id, groups.join()) : new byte[0];
+            }
+            long rest = number - 1;
+            for (Copy each : groups.join().all()) {
+                if (rest < each.parts().size()) {
+                    return each.parts().get((int) rest);
+                }
+                rest -= each.parts().size();
+            }
+            return null;
+        }
+    }
 
     private final NodeRecovery.Node node;
     private final Replicas replicas;
     private final BooleanSupplier isHeld;
 
     /** By their clusters. */
-    private final Map<Long, Offer> offers = BoundedMap.firstInFirstOut(MOST_OFFERS);
+    private final Map<Long, Offer> offers = new TreeMap<>();
 
     private long lastId;
     private long askedNanos;
@@ -72,45 +88,47 @@ final class LogOffer {
                         .filter(each -> each.id() == request.index())
                         .findAny()
                         .orElse(null);
-        Throwable failure = offer != null && offer.parts().isDone()
-                ? offer.parts().handle((parts, why) -> why).join()
-                : null;
-        if (failure != null) {
-            offers.values().remove(offer);
+        try {
+            byte[] part = offer == null ? null : offer.part(request.offset());
+            return part == null
+                    ? new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.COMPACTED, "it has no such copy", 0)
+                    : new Response.Done(request.id(), 0, 0, part);
+        } catch (CompletionException | UncheckedIOException failure) {
+            dropOffers();
             String why = GroupClient.causeOf(failure).toString();
             LOG.error("the logs of this node cannot be given to the next cluster: reason={}", why);
             return new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why, 0);
         }
-        List<byte[]> parts = offer == null ? List.of() : offer.parts().getNow(List.of(new byte[0]));
-        return request.offset() < 0 || request.offset() >= parts.size()
-                ? new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.COMPACTED, "it has no such copy", 0)
-                : new Response.Done(request.id(), 0, 0, parts.get((int) request.offset()));
+    }
+
+    private void dropOffers() {
+        offers.values().forEach(each -> each.groups().minimalCompletionStage().thenAccept(FormerGroups::clear));
+        offers.clear();
     }
 
     private Offer offerOf(long cluster) {
         if (!isPaused) {
             // The groups have run since these were read.
-            offers.clear();
+            dropOffers();
             isPaused = true;
         }
         if (!isLooking) {
             isLooking = true;
             replicas.after(LOOK, this::look);
         }
+        if (offers.size() == MOST_OFFERS && !offers.containsKey(cluster)) {
+            dropOffers();
+        }
         long id = ++lastId;
         return offers.computeIfAbsent(
                 cluster,
-                absent -> new Offer(
-                        id,
-                        node.pauseAndReadGroups(cluster)
-                                .thenApply(groups -> encode(id, groups))
-                                .toCompletableFuture()));
+                absent -> new Offer(id, node.pauseAndReadGroups(cluster).toCompletableFuture()));
     }
 
     /** The node has entered a cluster. After a restart, that may still be the offered one. */
     void entered(long cluster) {
         if (!offers.containsKey(cluster)) {
-            offers.clear();
+            dropOffers();
             resume();
         }
     }
@@ -131,21 +149,17 @@ final class LogOffer {
         if (isLooking) {
             replicas.after(LOOK, this::look);
         } else {
-            offers.clear();
+            dropOffers();
         }
     }
 
-    private static List<byte[]> encode(long id, FormerGroups groups) {
+    private static byte[] rows(long id, FormerGroups groups) {
         ByteBuffer rows = ByteBuffer.allocate(Long.BYTES
                         + groups.all().stream()
                                 .mapToInt(each -> ROW_BYTES + each.name().length())
                                 .sum())
                 .putLong(id);
-        List<byte[]> parts = new ArrayList<>();
-        parts.add(rows.array());
         for (Copy each : groups.all()) {
-            List<byte[]> content = each.parts();
-            parts.addAll(content);
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))
                     .putLong(each.group().index())
@@ -153,8 +167,8 @@ final class LogOffer {
                     .putLong(each.group().version())
                     .putLong(each.end().replica())
                     .putLong(each.end().index())
-                    .putInt(content.size());
+                    .putInt(each.parts().size());
         }
-        return parts;
+        return rows.array();
     }
 }

@@ -178,8 +178,12 @@ public final class NodeRecovery {
                         .isPresent()
                 && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.OUT
                 && clusters.contains(Peers.clusterOf(each));
-        new LogFetch(replicas, clusters, isHeard, fetched -> {
-                    if (!closed) {
+        NodeDirectory directory = node.openDirectory();
+        FormerGroups groups = new FormerGroups(clusters, directory == null ? null : directory.folder());
+        new LogFetch(replicas, groups, isHeard, fetched -> {
+                    if (closed) {
+                        groups.clear();
+                    } else {
                         then.accept(fetched);
                     }
                 })
@@ -553,6 +557,7 @@ public final class NodeRecovery {
                     startOver(next);
                 });
             } catch (Exception | OutOfMemoryError e) {
+                fetched.groups().clear();
                 LOG.error("recovery failed: reason={}", e.getMessage());
                 node.execute(() -> {
                     notFounded = " could not recover its log: " + e.getMessage()

@@ -9,6 +9,7 @@ import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import java.io.IOException;
@@ -17,7 +18,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,14 +41,14 @@ class GroupBackupsTest {
     /** The group has a snapshot at index 1, and so many entries after it. */
     private static Backup backup(int revision, int entries, String... missing) {
         GroupImage image = new GroupImage(GroupReplica.initialSnapshot(List.of(new ReplicaAddress(1, "a", "a:1"))));
-        for (int i = 0; i < entries; i++) {
-            image.add(new Entry(2, 2 + i, EntryType.NORMAL, new byte[i]));
-        }
+        Iterator<Entry> later = IntStream.range(0, entries)
+                .mapToObj(i -> new Entry(2, 2 + i, EntryType.NORMAL, new byte[i]))
+                .iterator();
         return new Backup(
                 new Backup.Head(CLUSTER, "a", Instant.ofEpochSecond(revision), true, List.of(missing)),
                 List.of(
                         new FrozenGroup("store", revision, 2, revision, GroupReplica.initialSnapshot(List.of())),
-                        new FrozenGroup("counter", 1, 2, 0, image.content())));
+                        new FrozenGroup("counter", 1, 2, 0, image.content(later))));
     }
 
     private List<Long> kept() throws IOException {
@@ -107,6 +111,27 @@ class GroupBackupsTest {
         LatestBackup latest = backups.latest(CLUSTER).orElseThrow();
         assertThat(latest.end().index()).isEqualTo(9);
         assertThat(endOfGroup(latest).index()).isEqualTo(6);
+    }
+
+    @Test
+    void theLastBackupOfAVoterStaysUntilTheStoreHasGoneBeyondIt() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 1);
+        Place place = backup -> backups.deleteSurplus(backups.save(backup, bytes -> {}));
+
+        place.save(notCurrent("a", 5, 10));
+        place.save(notCurrent("b", 6, 1));
+
+        assertThat(backups.best(null).orElseThrow().saved().index()).isEqualTo(15);
+        place.save(notCurrent("c", 16, 0));
+        assertThat(kept()).containsExactly(16L);
+    }
+
+    private static Backup notCurrent(String node, int applied, int entries) {
+        Chunks content = Objects.requireNonNull(backup(applied, entries).group("counter"))
+                .content();
+        return new Backup(
+                new Backup.Head(CLUSTER, node, Instant.EPOCH, false, List.of()),
+                List.of(new FrozenGroup("store", applied, 2, applied, content)));
     }
 
     private static Parking.Log endOfGroup(LatestBackup backup) {

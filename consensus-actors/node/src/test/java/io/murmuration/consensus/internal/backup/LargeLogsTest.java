@@ -1,0 +1,109 @@
+package io.murmuration.consensus.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.ClusterRecovery;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.internal.node.GroupLogs;
+import io.murmuration.consensus.log.LogSettings;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.log.SegmentedLog;
+import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.Entry;
+import io.murmuration.consensus.raft.EntryType;
+import io.murmuration.consensus.raft.SnapshotMeta;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The log of an application's group may be larger than the heap. */
+class LargeLogsTest {
+
+    private static final int MEGABYTES = 100;
+    private static final ReplicaAddress SELF = new ReplicaAddress(1, "a", "a:1");
+
+    @TempDir
+    private Path folder;
+
+    static final class Recovery {
+        private Recovery() {}
+
+        public static void main(String[] arguments) {
+            ClusterRecovery.recover(Path.of(arguments[0]));
+        }
+    }
+
+    private static Entry entry(int number) {
+        return new Entry(
+                2,
+                2 + number,
+                EntryType.NORMAL,
+                ByteBuffer.allocate(1 << 20).putInt(number).array());
+    }
+
+    @Test
+    @Tag("slow")
+    void aRecoveryContinuesALogThatIsLargerThanItsHeap() throws IOException, InterruptedException {
+        try (NodeDirectory directory = NodeDirectory.open(folder)) {
+            new TransientFounding(7, List.of(SELF), 1_798_286_400_000_000L, null, false, QuietTimes.NONE)
+                    .found(directory, LogSettings.DEFAULT, SELF.replica(), true);
+            Chunks content = new GroupImage(GroupReplica.initialSnapshot(List.of(SELF)))
+                    .content(IntStream.range(0, MEGABYTES)
+                            .mapToObj(LargeLogsTest::entry)
+                            .iterator());
+            new NewCluster(7, directory::logDisk, LogSettings.DEFAULT)
+                    .takeGroup("memo", SELF, new SnapshotMeta(1, 2, Configuration.EMPTY), content)
+                    .close();
+        }
+
+        Process recovery = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Recovery.class.getName(),
+                        folder.toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(recovery.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(recovery.waitFor()).as(output).isZero();
+        try (NodeDirectory directory = NodeDirectory.open(folder);
+                SegmentedLog log = new GroupLogs(directory, LogSettings.DEFAULT)
+                        .open("memo", SegmentedLog.identity(directory.logDisk("memo")))) {
+            assertThat(log.recovery().identity().clusterId()).isNotEqualTo(7);
+            Iterator<Entry> entries = GroupImage.entriesAfter(1, log);
+            for (int number = 0; number < MEGABYTES; number++) {
+                assertThat(ByteBuffer.wrap(entries.next().payload()))
+                        .isEqualTo(ByteBuffer.wrap(entry(number).payload()));
+            }
+            assertThat(entries).isExhausted();
+        }
+    }
+
+    @Test
+    void aCopyIsInAFileIfItCanBeAndElseInTheHeap() {
+        List<byte[]> parts =
+                IntStream.range(0, 3).mapToObj(each -> entry(each).payload()).toList();
+
+        Spool inFile = Spool.of(GroupImage.chunks(parts), folder);
+        Spool inHeap = Spool.of(GroupImage.chunks(parts), folder.resolve("missing"));
+
+        assertThat(inFile.heapBytes()).isLessThan(1 << 20);
+        assertThat(inHeap.heapBytes()).isEqualTo(3 << 20);
+        assertThat(inFile).containsExactlyElementsOf(inHeap);
+        inFile.clear();
+        assertThat(folder).isEmptyDirectory();
+    }
+}
