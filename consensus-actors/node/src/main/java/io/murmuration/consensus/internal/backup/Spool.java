@@ -14,6 +14,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +31,7 @@ public final class Spool extends AbstractList<byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
     private static final int PARTS_IN_HEAP = 2;
 
-    /** @param bytes null if they are in the file */
-    private record Part(@Nullable ByteBuffer bytes, long position, int length) {}
-
-    private final List<Part> parts = new ArrayList<>();
+    private final List<Supplier<byte[]>> parts = new ArrayList<>();
     private @Nullable Path folder;
     private @Nullable FileChannel file;
     private long fileBytes;
@@ -81,10 +79,12 @@ public final class Spool extends AbstractList<byte[]> {
     @Override
     public boolean add(byte[] part) {
         if (parts.size() >= PARTS_IN_HEAP && write(ByteBuffer.wrap(part))) {
-            parts.add(new Part(null, fileBytes, part.length));
-            fileBytes += part.length;
+            long position = fileBytes;
+            int length = part.length;
+            parts.add(() -> read(position, length));
+            fileBytes += length;
         } else {
-            parts.add(new Part(ByteBuffer.wrap(part), 0, part.length));
+            parts.add(() -> part);
             heapBytes += part.length;
         }
         return true;
@@ -118,15 +118,14 @@ public final class Spool extends AbstractList<byte[]> {
 
     @Override
     public byte[] get(int index) {
-        Part part = parts.get(index);
-        ByteBuffer inHeap = part.bytes();
-        if (inHeap != null) {
-            return inHeap.array();
-        }
-        ByteBuffer bytes = ByteBuffer.allocate(part.length());
+        return parts.get(index).get();
+    }
+
+    private byte[] read(long position, int length) {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
         try {
             while (bytes.hasRemaining()) {
-                if (file == null || file.read(bytes, part.position() + bytes.position()) < 0) {
+                if (file == null || file.read(bytes, position + bytes.position()) < 0) {
                     throw new EOFException("the copy of a log is truncated");
                 }
             }
