@@ -20,17 +20,18 @@ final class BatchEncoder {
     /**
      * Creates an encoder.
      *
-     * @param keptBytes size of the buffer that is kept from batch to batch
+     * @param keptBytes the largest buffer that is kept from batch to batch
      */
     BatchEncoder(int keptBytes) {
         this.keptBytes = keptBytes;
-        buffer = ByteBuffer.allocateDirect(keptBytes);
+        // Each group has a log, and direct memory is limited to the size of the heap.
+        buffer = ByteBuffer.allocateDirect(0);
     }
 
     /** Starts a batch of at most {@code sizeBytes} for a segment with this salt. */
     void begin(int segmentSalt, int sizeBytes) {
         if (sizeBytes > buffer.capacity()) {
-            buffer = ByteBuffer.allocateDirect(sizeBytes);
+            buffer = ByteBuffer.allocateDirect((int) Math.max(sizeBytes, Math.min(2L * buffer.capacity(), keptBytes)));
         } else if (buffer.capacity() > keptBytes && sizeBytes <= keptBytes) {
             buffer = ByteBuffer.allocateDirect(keptBytes);
         }
