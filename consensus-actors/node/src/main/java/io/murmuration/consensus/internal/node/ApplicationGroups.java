@@ -99,10 +99,8 @@ final class ApplicationGroups {
 
     private Duration untilUnused = UNUSED;
 
-    /** The unused logs that are given at one time share this room. */
-    private AtomicLong roomForUnused = roomForLogs();
-
-    private int unusedUnderWay;
+    /** Unused logs are given one after the other, as each takes heap here and in the store. */
+    private CompletionStage<?> lastUnused = CompletableFuture.completedStage(true);
 
     /** Why the store has last refused a log, since a decommission has begun. */
     private @Nullable CoordinationException refusal;
@@ -506,7 +504,7 @@ final class ApplicationGroups {
 
     /** Logs may be larger than the heap, and an actor that lacks heap ends the process. */
     private static AtomicLong roomForLogs() {
-        return new AtomicLong(Runtime.getRuntime().maxMemory() / 2);
+        return new AtomicLong(Runtime.getRuntime().maxMemory() / 3);
     }
 
     /** A log that cannot wait for another try is worth that risk. */
@@ -542,7 +540,7 @@ final class ApplicationGroups {
     void parkAll(Set<String> relieved, Runnable then) {
         end().thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
                         .filter(name -> !relieved.contains(name))
-                        .map(name -> needed(name, anyRoom())
+                        .map(name -> needed(name)
                                 .thenCompose(state -> giveUntilDone(state, contentOf(state)))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
@@ -641,14 +639,15 @@ final class ApplicationGroups {
             if (!isNeeded || !busy.add(name)) {
                 parkIfUnused(name, next);
             } else {
-                if (unusedUnderWay++ == 0) {
-                    roomForUnused = roomForLogs();
-                }
-                needed(name, roomForUnused)
+                lastUnused = lastUnused
+                        .thenCombineAsync(isLed(name), (before, isLed) -> isLed, actor)
+                        .thenCompose(isLed -> isLed || !mayStart() || wanted.containsKey(name)
+                                ? CompletableFuture.completedStage(State.none(name))
+                                : lastState(name, roomForLogs()))
                         .thenCompose(state ->
                                 give(state, contentOf(state)).thenApply(isDone -> isDone && state.frozen() != null))
+                        .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
                         .thenAccept(isDone -> {
-                            unusedUnderWay--;
                             busy.remove(name);
                             if (!isDone) {
                                 parkIfUnused(name, next);
@@ -659,13 +658,13 @@ final class ApplicationGroups {
     }
 
     /** Returns the last state, but none of a log without which its group has a leader. */
-    private CompletionStage<State> needed(String name, AtomicLong room) {
+    private CompletionStage<State> needed(String name) {
         if (host.hosted(name) != null) {
-            return lastState(name, room);
+            return lastState(name, anyRoom());
         }
         return isLed(name)
-                .thenCompose(
-                        isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name, room));
+                .thenCompose(isLed ->
+                        isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name, anyRoom()));
     }
 
     private CompletionStage<Boolean> isLed(String name) {
