@@ -3,6 +3,7 @@ package io.murmuration.management.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.Tags;
@@ -29,7 +30,10 @@ final class NodeRoutes {
 
     private static final String NOT_STORED = "the member is removed, but the store has not recorded that yet. Its"
             + " external instances return to rotation if the running members end first. Keep this node running"
-            + " until the store works, or deregister them then";
+            + " until 'service list' shows them as critical, or deregister them later";
+
+    private static final String NO_STORE = "the member is removed, but this node does not use the store. Repeat that at"
+            + " a node that does, to be sure that its external instances leave rotation";
 
     private final ManagedNode node;
     private final ConsensusReadiness consensus;
@@ -52,7 +56,8 @@ final class NodeRoutes {
             query.refuseOthers();
             Member gone = await(node.remove(name));
             ObjectNode json = MembersJson.plain(gone);
-            return Answer.json(200, isStored(gone) ? json : json.put("warning", NOT_STORED));
+            tellCatalogue(gone).ifPresent(why -> json.put("warning", why));
+            return Answer.json(200, json);
         } catch (IllegalArgumentException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
@@ -61,21 +66,25 @@ final class NodeRoutes {
         }
     }
 
-    /** Tells the catalogue, since no event shows the removal of a member that had left. */
-    private boolean isStored(Member gone) throws InterruptedException {
+    /** No event shows the removal of a member that had left. Returns what is still open. */
+    private Optional<String> tellCatalogue(Member gone) throws InterruptedException {
+        Optional<ClusterStore> store = node.store();
+        if (store.isEmpty()) {
+            return node.view().members().stream()
+                    .flatMap(each -> NodeAdvertisement.of(each).stream())
+                    .findAny()
+                    .map(ofStore -> NO_STORE);
+        }
         try {
-            if (node.store().isPresent()) {
-                node.store()
-                        .get()
-                        .services()
-                        .external()
-                        .removed(gone)
-                        .toCompletableFuture()
-                        .get(STORE_SECONDS, TimeUnit.SECONDS);
-            }
-            return true;
+            store.get()
+                    .services()
+                    .external()
+                    .removed(gone)
+                    .toCompletableFuture()
+                    .get(STORE_SECONDS, TimeUnit.SECONDS);
+            return Optional.empty();
         } catch (ExecutionException | TimeoutException triedAgainLater) {
-            return false;
+            return Optional.of(NOT_STORED);
         }
     }
 
