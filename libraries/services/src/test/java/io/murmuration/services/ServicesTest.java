@@ -352,6 +352,23 @@ class ServicesTest {
     }
 
     @Test
+    void aRemovalCountsAlthoughARefutationOfTheMemberWasMissed(Cluster cluster) {
+        Members members = Members.of(cluster.node(2).membership(), true);
+        ExternalInstances external =
+                new ExternalInstances(cluster.node(2).coordination().kv(), members);
+        cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.PASSING, 0));
+        cluster.faults().crash(cluster.node(1));
+        cluster.time().advance(Duration.ofSeconds(30));
+        Member dead = members.view().member("node-1").orElseThrow();
+
+        Member removed = new Member(dead.id(), dead.incarnation() + 1, MemberState.LEFT, dead.attributes());
+        members.onEvent(new MembershipEvent.MemberLeft(members.view().version() + 1, removed));
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        assertThat(cluster.await(external.list("billing")).get(0).health()).isEqualTo(Health.CRITICAL);
+    }
+
+    @Test
     void anInstanceStaysCriticalIfTheNameOfItsRemovedNodeReturnsOnAnotherHost(Cluster cluster) {
         Members members = Members.of(cluster.node(2).membership(), true);
         ExternalInstances external =

@@ -6,7 +6,8 @@ import java.util.Optional;
  * A member as one node sees it at one moment.
  *
  * @param id its name and the uid of its process
- * @param incarnation how often it has refuted that it is suspected or dead, from 0
+ * @param incarnation how often it has refuted that it is suspected or dead, from 0. A leave
+ *     adds a million if the member misses others, which may take it for dead
  * @param state its state
  * @param attributes what it publishes about itself
  */

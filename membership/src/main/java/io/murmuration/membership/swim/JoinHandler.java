@@ -196,10 +196,10 @@ final class JoinHandler {
             return;
         }
         // A member that returns after a partition stays dead in this view until it refutes, so the
-        // welcome tells it of the verdict.
-        boolean suspected = entry.state() == MemberState.SUSPECT || entry.state() == MemberState.DEAD;
+        // welcome tells it of the verdict. One that has left and still asks was removed as dead.
+        MemberState verdict = entry.isLive() ? entry.state() : MemberState.DEAD;
         Packet.@Nullable Accusation accusation =
-                suspected ? new Packet.Accusation(entry.record.incarnation(), entry.state()) : null;
+                verdict != MemberState.ALIVE ? new Packet.Accusation(entry.record.incarnation(), verdict) : null;
         welcome(entry.record, accusation, from, join.request());
         onMet.accept(entry, join.digest());
     }

@@ -59,15 +59,16 @@ final class Leaving {
         return false;
     }
 
-    /**
-     * Members that this node misses may take it for dead. A higher incarnation refutes that, so
-     * that they can tell its leave from a removal.
-     */
+    /** Members that this node misses may take it for dead. */
     private MemberRecord recordOfLeave() {
         MemberRecord own = table.self().record;
-        boolean refutes = own.incarnation() < UpdateFilter.MAX_INCARNATION
+        boolean refutes = own.incarnation() + MemberRecord.LEAVE_STEP <= UpdateFilter.MAX_INCARNATION
                 && table.all().stream().anyMatch(each -> !each.answering && each.state() != MemberState.LEFT);
-        return new MemberRecord(own.id(), own.incarnation() + (refutes ? 1 : 0), MemberState.LEFT, own.attributes());
+        return new MemberRecord(
+                own.id(),
+                own.incarnation() + (refutes ? MemberRecord.LEAVE_STEP : 0),
+                MemberState.LEFT,
+                own.attributes());
     }
 
     private void sendLeave() {

@@ -24,6 +24,12 @@ public record MemberRecord(
         MemberState state,
         @Nullable Attributes attributes) {
 
+    /**
+     * A node that may be taken for dead raises its incarnation by this when it leaves. That is more
+     * than the refutations that a member can have missed, and so tells the leave from a removal.
+     */
+    public static final long LEAVE_STEP = 1_000_000;
+
     public MemberRecord {
         if (incarnation < 0) {
             throw new IllegalArgumentException("incarnation must not be negative: " + incarnation);

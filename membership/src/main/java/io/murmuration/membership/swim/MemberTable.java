@@ -296,7 +296,10 @@ final class MemberTable {
                 before.state() == MemberState.DEAD && sameProcess
                         ? new MembershipEvent.MemberReaffirmed(++version, member)
                         : new MembershipEvent.MemberFailed(++version, member, evidenceOf(entry));
-            case LEFT -> new MembershipEvent.MemberLeft(++version, member);
+            case LEFT ->
+                before.state() == MemberState.LEFT && sameProcess
+                        ? new MembershipEvent.MemberReaffirmed(++version, member)
+                        : new MembershipEvent.MemberLeft(++version, member);
         };
     }
 

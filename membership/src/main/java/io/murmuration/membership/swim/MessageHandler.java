@@ -128,8 +128,9 @@ final class MessageHandler {
         } else if (sender == null || sender == table.self()) {
             onUnknownSender(from, header, message, addressedHere);
         } else {
+            boolean refutesRemoval = header.incarnation() > sender.record.incarnation();
             // A repeated leave is still answered, since the first answer may have been lost.
-            if (sender.state() == MemberState.LEFT && !(message instanceof SwimMessage.Leave)) {
+            if (sender.state() == MemberState.LEFT && !refutesRemoval && !(message instanceof SwimMessage.Leave)) {
                 node.counters.packetsIgnored++;
                 return;
             }

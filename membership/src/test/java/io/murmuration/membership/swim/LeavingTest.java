@@ -82,6 +82,40 @@ class LeavingTest {
     }
 
     @Test
+    void aRemovedMemberThatStillRunsBecomesAMemberAgain() {
+        Cores cores = Cores.formed("a", "b", "c", "d");
+        Core a = cores.get("a");
+        cores.lose(flight ->
+                flight.from().equals(Cores.address("d")) || flight.to().equals(Cores.address("d")));
+        cores.run(15_000);
+        cores.call(a, swim -> swim.remove("d", cores.clock(), a));
+        cores.run(15_000);
+        assertThat(cores.get("b").state("d")).isEqualTo(MemberState.LEFT);
+
+        cores.lose(flight -> false);
+        cores.run(15_000);
+
+        assertThat(cores.byAddress.values()).allMatch(each -> each.state("d") == MemberState.ALIVE);
+    }
+
+    @Test
+    void aRemovedMemberThatAlsoLeavesIsReportedOnce() {
+        Cores cores = new Cores();
+        Core a = cores.start("a", 1);
+        Puppet b = cores.puppet("b", 1).join(a);
+        b.answers = false;
+        cores.run(20_000);
+        cores.call(a, swim -> swim.remove("b", cores.clock(), a));
+
+        b.say(
+                a,
+                new SwimMessage.Leave(
+                        5, new MemberRecord(b.record().id(), MemberRecord.LEAVE_STEP, MemberState.LEFT, null)));
+
+        assertThat(a.events(MembershipEvent.MemberLeft.class)).hasSize(1);
+    }
+
+    @Test
     void onlyDeadMembersCanBeRemoved() {
         Cores cores = Cores.formed("a", "b", "c");
         Core a = cores.get("a");

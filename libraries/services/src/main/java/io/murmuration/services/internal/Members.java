@@ -10,6 +10,7 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.membership.swim.MemberRecord;
 import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.Rotation;
@@ -41,7 +42,7 @@ public final class Members implements MembershipListener {
 
     /**
      * The removal of a member. Gossip says that it has left, but it was dead before, or this node
-     * was isolated. A member that leaves by itself then raises its incarnation.
+     * was isolated. See {@link MemberRecord#LEAVE_STEP} for one that leaves by itself then.
      *
      * @param hasMoved whether a member of its name now runs on another host
      * @param isReported whether the store shows it
@@ -157,7 +158,7 @@ public final class Members implements MembershipListener {
         if (member.state() == MemberState.LEFT
                 && before != null
                 && before.id().equals(member.id())
-                && before.incarnation() == member.incarnation()
+                && member.incarnation() - before.incarnation() < MemberRecord.LEAVE_STEP
                 && (before.state() == MemberState.DEAD || (before.isLive() && view.isolated()))) {
             removed(member);
         } else if (member.isLive()
