@@ -91,12 +91,14 @@ public final class BackupFolder implements BackupPlace {
                         .filter(taken::isBefore)
                         .orElse(taken));
         Path temporary = folder.resolve(name + TEMPORARY);
+        FormerGroups inherited = Rotation.copies();
         try {
             List<Path> before = files(END);
             writeChecked(
                     before.isEmpty()
                             ? backup
-                            : Rotation.inheriting(backup, () -> Files.newInputStream(before.get(before.size() - 1))),
+                            : Rotation.inheriting(
+                                    backup, () -> Files.newInputStream(before.get(before.size() - 1)), inherited),
                     temporary,
                     bytes -> {});
             Path file = folder.resolve(name + END);
@@ -109,6 +111,7 @@ public final class BackupFolder implements BackupPlace {
             }
             return file.toString();
         } finally {
+            inherited.clear();
             Files.deleteIfExists(temporary);
         }
     }

@@ -6,6 +6,7 @@ import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -19,13 +20,18 @@ final class Rotation {
 
     private Rotation() {}
 
+    static FormerGroups copies() {
+        return new FormerGroups(List.of(), Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
     /**
      * Returns the next backup with what the previous one has more of the groups that it misses. A
      * restore reads one backup alone.
+     *
+     * @param groups from {@link #copies}; the caller clears it once the backup is written
      */
-    static Backup inheriting(Backup next, Source previous) {
+    static Backup inheriting(Backup next, Source previous, FormerGroups groups) {
         List<String> missing = next.head().missing();
-        FormerGroups groups = new FormerGroups();
         try {
             if (!missing.isEmpty()) {
                 groups.offer(() -> new BufferedInputStream(previous.open()), missing::contains);

@@ -10,9 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -100,10 +103,12 @@ public final class Spool extends AbstractList<byte[]> {
             if (file == null) {
                 file = FileChannel.open(
                         place.resolve(".copy-" + UUID.randomUUID()),
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE);
+                        Set.of(
+                                StandardOpenOption.CREATE_NEW,
+                                StandardOpenOption.READ,
+                                StandardOpenOption.WRITE,
+                                StandardOpenOption.DELETE_ON_CLOSE),
+                        onlyForOwner(place));
             }
             while (part.hasRemaining()) {
                 file.write(part, fileBytes + part.position());
@@ -114,6 +119,14 @@ public final class Spool extends AbstractList<byte[]> {
             folder = null;
             return false;
         }
+    }
+
+    private static FileAttribute<?>[] onlyForOwner(Path place) {
+        return place.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                }
+                : new FileAttribute<?>[0];
     }
 
     @Override
@@ -138,6 +151,10 @@ public final class Spool extends AbstractList<byte[]> {
     @Override
     public int size() {
         return parts.size();
+    }
+
+    public long bytes() {
+        return heapBytes + fileBytes;
     }
 
     public long heapBytes() {

@@ -43,7 +43,8 @@ public final class TransientBackups {
      * @param isFinal whether the store has acknowledged nothing after it
      * @param missing the groups of applications that may have gone on after it
      */
-    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes, List<String> missing) {
+    public record Best(
+            Saved saved, boolean isFinal, Instant taken, long bytes, boolean hasGroups, List<String> missing) {
 
         public String name() {
             return saved.file();
@@ -134,7 +135,13 @@ public final class TransientBackups {
         Backup.Head head = backup.summary().head();
         Saved saved = new Saved(
                 name, head.clusterId(), backup.end().term(), backup.end().index());
-        return new Best(saved, isFinal, head.taken(), backup.summary().bytes(), head.missing());
+        return new Best(
+                saved,
+                isFinal,
+                head.taken(),
+                backup.summary().bytes(),
+                backup.summary().groups().size() > 1,
+                head.missing());
     }
 
     private LatestBackup checked(String name, Backup.Summary summary) throws IOException {
@@ -350,10 +357,11 @@ public final class TransientBackups {
         older.removeIf(
                 each -> each.revision() > backup.revision() || each.name().equals(name));
         older.sort(order(there));
+        FormerGroups inherited = Rotation.copies();
         Backup whole = older.isEmpty()
                 ? backup
                 : Rotation.inheriting(
-                        backup, () -> stream(older.get(older.size() - 1).name()));
+                        backup, () -> stream(older.get(older.size() - 1).name()), inherited);
         if (!backup.head().current()) {
             spareLastBackups(older, name, backup);
         }
@@ -365,6 +373,8 @@ public final class TransientBackups {
                 makeRoom(older, true);
             }
             throw e;
+        } finally {
+            inherited.clear();
         }
         Backup.Group store = backup.store();
         List<String> beyond = older.subList(0, Math.max(0, older.size() + 1 - kept)).stream()

@@ -12,9 +12,7 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
-import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.DamagedLogException;
@@ -373,8 +371,8 @@ final class ApplicationGroups {
             stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
         } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && busy.add(each.name)) {
             stop(each)
-                    .thenCompose(stopped -> read(each.name, anyRoom()))
-                    .thenCompose(state -> give(state, contentOf(state)))
+                    .thenCompose(stopped -> read(each.name, null))
+                    .thenCompose(state -> using(state, give(state)))
                     .thenRun(() -> {
                         busy.remove(each.name);
                         restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2);
@@ -450,7 +448,8 @@ final class ApplicationGroups {
      */
     CompletionStage<List<State>> states(boolean last) {
         CompletionStage<List<State>> all = CompletableFuture.completedStage(new ArrayList<>());
-        AtomicLong room = last ? anyRoom() : roomForLogs();
+        // Nothing says when a backup is done with, so only the last one may keep files.
+        AtomicLong room = last ? null : new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
         for (String name : withLogs()) {
             all = all.thenCombine(state(name, last, room), (states, next) -> {
                 states.add(next);
@@ -467,7 +466,7 @@ final class ApplicationGroups {
         return names;
     }
 
-    private CompletionStage<State> state(String name, boolean last, AtomicLong room) {
+    private CompletionStage<State> state(String name, boolean last, @Nullable AtomicLong room) {
         HostedReplica each = host.hosted(name);
         if (each == null) {
             // A start that waits for the store has not opened the log.
@@ -492,9 +491,8 @@ final class ApplicationGroups {
         after(ANSWER, () -> frozen.cancel(false));
         List<ReplicaSet> voters = List.of(each.configuration.voters());
         // If the application gives no snapshot, that shows only when the content is read.
-        return frozen.thenApply(state -> state.with(GroupImage.parts(state.content())))
-                .thenApply(state -> new State(
-                        name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), last))
+        return frozen.thenApply(state ->
+                        State.of(state, null, new Parking.Log(each.replica, state.term(), state.index(), voters), last))
                 .exceptionallyComposeAsync(
                         notNow -> last
                                 ? stop(each).thenCompose(stopped -> read(name, room))
@@ -502,17 +500,7 @@ final class ApplicationGroups {
                         actor);
     }
 
-    /** Logs may be larger than the heap, and an actor that lacks heap ends the process. */
-    private static AtomicLong roomForLogs() {
-        return new AtomicLong(Runtime.getRuntime().maxMemory() / 3);
-    }
-
-    /** A log that cannot wait for another try is worth that risk. */
-    private static AtomicLong anyRoom() {
-        return new AtomicLong(Long.MAX_VALUE);
-    }
-
-    private CompletionStage<State> read(String name, AtomicLong room) {
+    private CompletionStage<State> read(String name, @Nullable AtomicLong room) {
         // A node that ends deletes its logs, but not those that it has set aside.
         boolean ends = ended;
         return withLog(name, () -> ends ? logs.readOrSetAside(name) : logs.read(name, room))
@@ -527,8 +515,8 @@ final class ApplicationGroups {
     }
 
     /** Stops the replica of a group, and completes in the actor with all that it has. */
-    private CompletionStage<State> lastState(String name, AtomicLong room) {
-        return state(name, true, room).thenApplyAsync(state -> state, actor);
+    private CompletionStage<State> lastState(String name) {
+        return state(name, true, null).thenApplyAsync(state -> state, actor);
     }
 
     /**
@@ -541,7 +529,7 @@ final class ApplicationGroups {
         end().thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
                         .filter(name -> !relieved.contains(name))
                         .map(name -> needed(name)
-                                .thenCompose(state -> giveUntilDone(state, contentOf(state)))
+                                .thenCompose(state -> using(state, giveUntilDone(state)))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
                 .whenCompleteAsync(
@@ -555,13 +543,13 @@ final class ApplicationGroups {
                         actor);
     }
 
-    private CompletionStage<Boolean> giveUntilDone(State state, List<byte[]> content) {
-        return give(state, content).thenCompose(isDone -> {
+    private CompletionStage<Boolean> giveUntilDone(State state) {
+        return give(state).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {
                 // Nodes that keep each other out of a small store try again at different times.
                 Duration pause = PAUSE.plusMillis(Math.floorMod(state.log().replica(), 2 * PAUSE.toMillis()));
-                after(pause, () -> giveUntilDone(state, content).thenAccept(later::complete));
+                after(pause, () -> giveUntilDone(state).thenAccept(later::complete));
             }
             return isDone ? CompletableFuture.completedStage(true) : later;
         });
@@ -611,7 +599,7 @@ final class ApplicationGroups {
                                 ? withLog(name, () -> logs.replicaOf(name))
                                         .thenAccept(id -> led.put(name, id))
                                         .thenApply(noted -> true)
-                                : lastState(name, anyRoom()).thenCompose(state -> give(state, untilNanos)))
+                                : lastState(name).thenCompose(state -> using(state, give(state, untilNanos))))
                         .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
             }
             return all.thenApply(last -> {
@@ -643,9 +631,9 @@ final class ApplicationGroups {
                         .thenCombineAsync(isLed(name), (before, isLed) -> isLed, actor)
                         .thenCompose(isLed -> isLed || !mayStart() || wanted.containsKey(name)
                                 ? CompletableFuture.completedStage(State.none(name))
-                                : lastState(name, roomForLogs()))
+                                : lastState(name))
                         .thenCompose(state ->
-                                give(state, contentOf(state)).thenApply(isDone -> isDone && state.frozen() != null))
+                                using(state, give(state)).thenApply(isDone -> isDone && state.frozen() != null))
                         .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
                         .thenAccept(isDone -> {
                             busy.remove(name);
@@ -660,11 +648,10 @@ final class ApplicationGroups {
     /** Returns the last state, but none of a log without which its group has a leader. */
     private CompletionStage<State> needed(String name) {
         if (host.hosted(name) != null) {
-            return lastState(name, anyRoom());
+            return lastState(name);
         }
         return isLed(name)
-                .thenCompose(isLed ->
-                        isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name, anyRoom()));
+                .thenCompose(isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name));
     }
 
     private CompletionStage<Boolean> isLed(String name) {
@@ -673,13 +660,13 @@ final class ApplicationGroups {
                 .handleAsync((status, failure) -> status != null && status.quorum(), actor);
     }
 
-    private static List<byte[]> contentOf(State state) {
-        FrozenGroup frozen = state.frozen();
-        return frozen == null ? List.of() : Spool.of(frozen.content(), null);
+    /** Frees the copy of a log once it is given, or that has failed. */
+    private static CompletionStage<Boolean> using(State state, CompletionStage<Boolean> giving) {
+        return giving.whenComplete((isDone, failure) -> state.parts().clear());
     }
 
     /** Completes in the actor, with false after a failure. */
-    private CompletionStage<Boolean> give(State state, List<byte[]> content) {
+    private CompletionStage<Boolean> give(State state) {
         String name = state.group();
         if (state.log().replica() == 0) {
             return CompletableFuture.completedStage(true);
@@ -688,7 +675,7 @@ final class ApplicationGroups {
         return inStore(name)
                 .thenCompose(found -> !found.parking().lacks(state.log())
                         ? CompletableFuture.completedStage(true)
-                        : found.give(kv, state.log(), content).thenApply(ApplicationGroups::given))
+                        : found.give(kv, state.log(), state.parts()).thenApply(ApplicationGroups::given))
                 .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
                 .thenApplyAsync(isDone -> isDone, actor);
     }
@@ -698,7 +685,7 @@ final class ApplicationGroups {
         if (refusal != null && nowNanos() - untilNanos >= 0) {
             return CompletableFuture.completedStage(state.log().replica() == 0);
         }
-        return give(state, contentOf(state)).thenCompose(isDone -> {
+        return give(state).thenCompose(isDone -> {
             CoordinationException why = refusal;
             boolean isFull = why != null && why.reason() == Reason.QUOTA;
             if (isDone || isFull || nowNanos() - untilNanos >= 0) {

@@ -191,7 +191,7 @@ public final class BackupCollector {
             Parking.Log best = group.parking().best();
             long snapshotIndex = best.index() - GroupImage.countEntries(GroupImage.chunks(parts));
             FrozenGroup frozen = new FrozenGroup(group.name(), snapshotIndex, best.term(), 0, GroupImage.chunks(parts));
-            return new State(group.name(), frozen, best, group.parking().isParked());
+            return State.of(frozen, null, best, group.parking().isParked());
         }
 
         /** Returns the most advanced state of each group. */

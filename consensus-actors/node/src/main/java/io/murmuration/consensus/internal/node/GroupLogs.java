@@ -32,6 +32,7 @@ import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -52,12 +53,19 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * What a node has of an application's group.
      *
      * @param frozen null if it has no state
+     * @param parts its content, which can be read here more than once
      * @param isCurrent whether it is certain that the group has acknowledged nothing beyond it
      */
-    record State(String group, @Nullable FrozenGroup frozen, Parking.Log log, boolean isCurrent) {
+    record State(String group, @Nullable FrozenGroup frozen, Spool parts, Parking.Log log, boolean isCurrent) {
+
+        /** Reads the content. The folder is that of a {@link Spool}. */
+        static State of(FrozenGroup frozen, @Nullable Path folder, Parking.Log log, boolean isCurrent) {
+            Spool parts = Spool.of(frozen.content(), folder);
+            return new State(frozen.group(), frozen.with(parts), parts, log, isCurrent);
+        }
 
         static State none(String group) {
-            return new State(group, null, Parking.Log.NONE, true);
+            return new State(group, null, new Spool(null), Parking.Log.NONE, true);
         }
 
         /**
@@ -71,7 +79,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             boolean isAlone = log.voters().equals(List.of(ReplicaSet.of(log.replica())));
             return isAlone
                     ? this
-                    : new State(group, frozen, new Parking.Log(0, log.term(), log.index(), log.voters()), false);
+                    : new State(group, frozen, parts, new Parking.Log(0, log.term(), log.index(), log.voters()), false);
         }
     }
 
@@ -160,9 +168,10 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
     /**
      * Reads the closed log of an application's group. Every entry counts as committed.
      *
-     * @param room the bytes of heap that are left for logs. It takes its own from them
+     * @param room the bytes of heap that are left for logs. It takes its own from them. With null,
+     *     it uses a file, which stays until the caller clears the parts or the process ends
      */
-    State read(String group, AtomicLong room) {
+    State read(String group, @Nullable AtomicLong room) {
         if (!exists(group)) {
             return State.none(group);
         }
@@ -171,7 +180,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         try (SegmentedLog log = SegmentedLog.open(disk, identity, settings, new SecureRandom())) {
             SnapshotMeta snapshot = log.snapshot();
             if (snapshot == null) {
-                return new State(group, null, endOf(log, List.of()), true);
+                return new State(group, null, new Spool(null), endOf(log, List.of()), true);
             }
             Configuration last = snapshot.configuration();
             Configuration committed = last;
@@ -184,20 +193,19 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
                 last = after(last, entry);
                 committed = entry.index() <= log.hardState().commit() ? last : committed;
             }
-            if (bytes > room.get()) {
+            if (room != null && room.addAndGet(-bytes) < 0) {
+                room.addAndGet(bytes);
                 throw new IllegalStateException("the heap has no room for its " + bytes
                         + " bytes: run the group on this node, or give it more heap");
             }
-            room.addAndGet(-bytes);
             List<ReplicaSet> voters = Stream.of(
                             last.voters(), last.outgoing(), committed.voters(), committed.outgoing())
                     .filter(each -> !each.isEmpty())
                     .distinct()
                     .toList();
-            FrozenGroup frozen = freeze(group, log, snapshot);
-            return new State(
-                    group,
-                    frozen.with(Spool.of(frozen.content(), null)),
+            return State.of(
+                    freeze(group, log, snapshot),
+                    room == null ? directory.folder() : null,
                     endOf(log, voters),
                     voters.equals(List.of(ReplicaSet.of(identity.replicaId()))));
         }
@@ -213,7 +221,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
     /** Reads a log of any size, and sets it aside if that fails. */
     State readOrSetAside(String group) {
         try {
-            return read(group, new AtomicLong(Long.MAX_VALUE));
+            return read(group, null);
         } catch (RuntimeException | OutOfMemoryError e) {
             throw new IllegalStateException("its files are kept in " + directory.setGroupAside(group), e);
         }

@@ -13,6 +13,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
 import java.nio.ByteBuffer;
@@ -68,17 +69,18 @@ record ParkedGroup(String name, long revision, Parking parking) {
     }
 
     /** Gives a log, whose content is a {@link GroupImage}. */
-    CompletionStage<ParkedGroup> give(Kv kv, Parking.Log log, List<byte[]> content) {
+    CompletionStage<ParkedGroup> give(Kv kv, Parking.Log log, Spool content) {
         if (revision == 0) {
             // Parts that fill the store can then be deleted without a further key.
             return set(kv, parking).thenCompose(created -> created.give(kv, log, content));
         }
         int parts = log.isAheadOf(parking.best()) ? content.size() : 0;
-        long bytes = content.stream().mapToLong(part -> part.length).sum();
+        long bytes = content.bytes();
         CompletionStage<Long> written = parts > 1 ? room(kv, bytes) : CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
-            Op put = new Op.Put(partKey(log, part), Bytes.wrap(content.get(part)), 0, false);
-            written = written.thenCompose(before -> change(kv, Stream.of(put)));
+            int number = part;
+            written = written.thenCompose(before ->
+                    change(kv, Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false))));
         }
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
     }

@@ -123,7 +123,8 @@ final class TransientStorage {
         Optional<Best> found = all == null ? Optional.empty() : all.best(record);
         if (all != null && found.isPresent()) {
             Best backup = found.get();
-            if (backup.bytes() > mostBytes) {
+            // The logs of groups take no heap if they go to a disk.
+            if (backup.bytes() > mostBytes && (!backup.hasGroups() || directory.isInHeap())) {
                 throw new IOException("the backup " + all.locate(backup.name()) + " has " + backup.bytes()
                         + " bytes, and the heap of this process holds " + mostBytes
                         + " at most: start the instances with a heap as large as that of the former ones");
@@ -152,7 +153,11 @@ final class TransientStorage {
             Origin origin = Objects.requireNonNull(acceptance.origin());
             began(acceptance.clusterId(), origin.backup());
             QuietTimes quiet = origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings.max(ports.quietTimes());
-            createLogs(acceptance, node, quiet, acceptance.proposer().equals(node) ? new FormerGroups() : null);
+            createLogs(
+                    acceptance,
+                    node,
+                    quiet,
+                    acceptance.proposer().equals(node) ? new FormerGroups(List.of(), directory.folder()) : null);
             return logOrigin(origin, best, true);
         });
     }
