@@ -368,6 +368,28 @@ class OwnGroupsTest {
     }
 
     @Test
+    void aDecommissionGivesAllOfALogAlsoAtItsSecondTry() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Node leaving = cluster.node(3);
+            cluster.await(leaving.coordination().run(Memo.REPLICATED).apply("kept"));
+            cluster.faults().crash(leaving);
+            cluster.faults().restart(leaving);
+            cluster.time().advance(Duration.ofSeconds(5));
+
+            cluster.faults().isolate(leaving);
+            var done = leaving.coordination().decommission(Duration.ofMinutes(1));
+            cluster.time().advance(Duration.ofSeconds(20));
+            cluster.faults().heal();
+            cluster.await(done);
+            cluster.faults().crash(leaving);
+
+            assertThat(cluster.await(
+                            cluster.node(1).coordination().run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
+        }
+    }
+
+    @Test
     void twoSuchNodesAreDecommissionedAtOnce() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             ReplicatedGroup<String, String> group = runOnAll(cluster);

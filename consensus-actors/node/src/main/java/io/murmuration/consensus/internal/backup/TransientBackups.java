@@ -362,9 +362,9 @@ public final class TransientBackups {
                 ? backup
                 : Rotation.inheriting(
                         backup, () -> stream(older.get(older.size() - 1).name()), inherited);
-        if (!backup.head().current()) {
-            spareLastBackups(older, name, backup);
-        }
+        List<Entry> spared = backup.head().current() ? List.of() : lastOfOthers(older, name, backup);
+        // The newest stays in the list, as it never makes room.
+        older.subList(0, Math.max(0, older.size() - 1)).removeAll(spared);
         makeRoom(older, false);
         try {
             put(name, whole, older, progress);
@@ -378,6 +378,7 @@ public final class TransientBackups {
         }
         Backup.Group store = backup.store();
         List<String> beyond = older.subList(0, Math.max(0, older.size() + 1 - kept)).stream()
+                .filter(each -> !spared.contains(each))
                 .map(Entry::name)
                 .toList();
         return new Written(
@@ -386,10 +387,11 @@ public final class TransientBackups {
     }
 
     /**
-     * Takes the last backups of other voters out of those that may be deleted, until the store has
-     * gone beyond them. Their logs may have writes that neither their names nor this backup show.
+     * Returns the last backups of other voters, unless the store has gone beyond them. Their logs
+     * may have writes that neither their names nor this backup show.
      */
-    private void spareLastBackups(List<Entry> older, String name, Backup next) {
+    private List<Entry> lastOfOthers(List<Entry> older, String name, Backup next) {
+        List<Entry> found = new ArrayList<>();
         Parking.Log applied =
                 new Parking.Log(0, next.store().term(), next.store().index(), List.of());
         Set<String> candidates = new TreeSet<>(older.stream().map(Entry::name).toList());
@@ -398,9 +400,10 @@ public final class TransientBackups {
                     && !head.node().equals(next.head().node())
                     && !applied.isAheadOf(
                             checked(other.name(), verify(other.name())).end())) {
-                older.remove(other);
+                found.add(other);
             }
         });
+        return found;
     }
 
     private static boolean isFull(IOException failure) {

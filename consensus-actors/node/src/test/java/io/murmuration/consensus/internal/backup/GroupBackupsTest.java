@@ -8,11 +8,14 @@ import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -124,6 +127,26 @@ class GroupBackupsTest {
         assertThat(backups.best(null).orElseThrow().saved().index()).isEqualTo(15);
         place.save(notCurrent("c", 16, 0));
         assertThat(kept()).containsExactly(16L);
+    }
+
+    @Test
+    void anOutdatedBackupMakesRoomForTheLastOneOfASecondVoter() throws IOException {
+        Arbiter files = new FolderArbiter(folder);
+        InvocationHandler roomForTwo = (proxy, method, arguments) -> {
+            if (method.getName().equals("put") && kept().size() == 2 && !((Arbiter.Content) arguments[1]).makeRoom()) {
+                throw new IOException("No space left on device");
+            }
+            return method.invoke(files, arguments);
+        };
+        Arbiter small = (Arbiter)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Arbiter.class}, roomForTwo);
+        TransientBackups backups = new TransientBackups(small, "shop", 9);
+
+        for (Backup each : List.of(backup(1, 0), notCurrent("a", 5, 10), notCurrent("b", 6, 1))) {
+            backups.save(each, bytes -> {});
+        }
+
+        assertThat(kept()).containsExactly(5L, 6L);
     }
 
     private static Backup notCurrent(String node, int applied, int entries) {

@@ -1,12 +1,17 @@
-package io.murmuration.consensus.internal.backup;
+package io.murmuration.consensus.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
-import io.murmuration.consensus.internal.node.GroupLogs;
+import io.murmuration.consensus.internal.backup.BackupFolder;
+import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.backup.Spool;
+import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.SegmentedLog;
@@ -20,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -39,8 +45,22 @@ class LargeLogsTest {
     static final class Recovery {
         private Recovery() {}
 
-        public static void main(String[] arguments) {
+        public static void main(String[] arguments) throws IOException {
             ClusterRecovery.recover(Path.of(arguments[0]));
+            try (NodeDirectory directory = NodeDirectory.open(Path.of(arguments[0]))) {
+                FrozenGroup memo = new GroupLogs(directory, LogSettings.DEFAULT.withCacheBytes(0))
+                        .readOrSetAside("memo")
+                        .frozen();
+                BackupFolder backups = new BackupFolder(Path.of(arguments[1]), 7, 1);
+                backups.save(withoutGroup().withEarlier(memo));
+                backups.save(withoutGroup());
+            }
+        }
+
+        private static Backup withoutGroup() {
+            return new Backup(
+                    new Backup.Head(7, "a", Instant.EPOCH, true, List.of("memo")),
+                    List.of(new FrozenGroup("store", 1, 1, 1, GroupReplica.initialSnapshot(List.of()))));
         }
     }
 
@@ -54,7 +74,8 @@ class LargeLogsTest {
 
     @Test
     @Tag("slow")
-    void aRecoveryContinuesALogThatIsLargerThanItsHeap() throws IOException, InterruptedException {
+    void aLogThatIsLargerThanTheHeapIsRecoveredAndBackedUpAndInherited(@TempDir Path backups)
+            throws IOException, InterruptedException {
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
             new TransientFounding(7, List.of(SELF), 1_798_286_400_000_000L, null, false, QuietTimes.NONE)
                     .found(directory, LogSettings.DEFAULT, SELF.replica(), true);
@@ -73,12 +94,19 @@ class LargeLogsTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Recovery.class.getName(),
-                        folder.toString())
+                        folder.toString(),
+                        backups.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(recovery.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(recovery.waitFor()).as(output).isZero();
+        assertThat(new BackupFolder(backups, 7, 1)
+                        .latest()
+                        .orElseThrow()
+                        .summary()
+                        .bytes())
+                .isGreaterThan((long) MEGABYTES << 20);
         try (NodeDirectory directory = NodeDirectory.open(folder);
                 SegmentedLog log = new GroupLogs(directory, LogSettings.DEFAULT)
                         .open("memo", SegmentedLog.identity(directory.logDisk("memo")))) {
