@@ -64,6 +64,7 @@ public final class FormerGroups {
 
     private final List<Long> clusters;
     private final @Nullable Path folder;
+    private boolean hasUnreadable;
 
     /** Compares the states of all clusters alike, and keeps them in the heap. */
     public FormerGroups() {
@@ -150,6 +151,15 @@ public final class FormerGroups {
                 each.parts().clear();
             }
         }
+    }
+
+    /** A log was left out that a repair of its disk may bring back. */
+    public void noteUnreadable() {
+        hasUnreadable = true;
+    }
+
+    public boolean hasUnreadable() {
+        return hasUnreadable;
     }
 
     public void clear() {

@@ -20,6 +20,7 @@ import io.murmuration.consensus.life.LifeSettings;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.life.NodeProcess;
+import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.consensus.transport.Aside;
@@ -120,7 +121,12 @@ final class VoterNode implements NodeProcess {
                 now -> directory.whileOpen(() -> {
                     FormerGroups groups = new FormerGroups(List.of(), directory.folder());
                     try {
-                        logs.offerTo(groups, cluster, any -> false);
+                        logs.offerTo(groups, cluster, failure -> {
+                            if (!(failure instanceof DamagedLogException)) {
+                                groups.noteUnreadable();
+                            }
+                            return false;
+                        });
                     } catch (OutOfMemoryError e) {
                         groups.clear();
                         throw e;

@@ -68,6 +68,9 @@ public final class LogFetch {
     /** Why a log cannot be copied although its node answers; empty if nothing is in the way. */
     private String obstacle = "";
 
+    /** Names a node with a failing disk. A person can repair that, but no claim waits for it. */
+    private String unreadable = "";
+
     /**
      * @param groups receives the logs
      * @param isHeard whether gossip shows that a node runs, and may have such logs
@@ -119,6 +122,10 @@ public final class LogFetch {
 
     private void addRows(DiscoveredNode node, long cluster, ByteBuffer in) {
         long offer = in.getLong();
+        if (in.get() != 0) {
+            unreadable =
+                    node.name() + " cannot read the files of a group, and logs why (stop it to recover without them)";
+        }
         for (int first = 1; in.hasRemaining(); ) {
             byte[] name = new byte[in.get()];
             in.get(name);
@@ -147,7 +154,7 @@ public final class LogFetch {
                     .filter(groups::lacks)
                     .map(each -> "group '" + each.name() + "' needs " + each.origin() + ", which has not arrived")
                     .findFirst()
-                    .orElse("");
+                    .orElse(unreadable);
             then.accept(new Result(groups, lacking, false));
         } else {
             LOG.info(

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   request   CopyState for the store: the cluster and 0, or the id of the offer and a part from 1
- *   answer    for 0: empty while the logs are read, and then 8 id and a row for each group
+ *   answer    for 0: empty while the logs are read, and then 8 id, 1 whether a log
+ *             is unreadable, and a row for each group
  *   row       1 length, name   8 index   8 term   8 version   8 replica   8 last index   4 parts
  * </pre>
  */
@@ -67,6 +68,9 @@ final class LogOffer {
     /** By their clusters. */
     private final Map<Long, Offer> offers = new TreeMap<>();
 
+    /** The last offer that has reported an unreadable log. The next try may follow a repair. */
+    private @Nullable Offer incomplete;
+
     private long lastId;
     private long askedNanos;
     private boolean isPaused;
@@ -90,6 +94,12 @@ final class LogOffer {
                         .orElse(null);
         try {
             byte[] part = offer == null ? null : offer.part(request.offset());
+            if (offer != null
+                    && part != null
+                    && part.length > 0
+                    && offer.groups().join().hasUnreadable()) {
+                incomplete = offer;
+            }
             return part == null
                     ? new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.COMPACTED, "it has no such copy", 0)
                     : new Response.Done(request.id(), 0, 0, part);
@@ -119,6 +129,10 @@ final class LogOffer {
         if (offers.size() == MOST_OFFERS && !offers.containsKey(cluster)) {
             dropOffers();
         }
+        Offer repaired = incomplete;
+        if (repaired != null && offers.remove(cluster, repaired)) {
+            repaired.groups().join().clear();
+        }
         long id = ++lastId;
         return offers.computeIfAbsent(
                 cluster,
@@ -130,6 +144,13 @@ final class LogOffer {
         if (!offers.containsKey(cluster)) {
             dropOffers();
             resume();
+        }
+    }
+
+    /** The node is about to create its log in a cluster, and the copies take disk space. */
+    void makeRoomFor(long cluster) {
+        if (!offers.containsKey(cluster)) {
+            dropOffers();
         }
     }
 
@@ -155,10 +176,12 @@ final class LogOffer {
 
     private static byte[] rows(long id, FormerGroups groups) {
         ByteBuffer rows = ByteBuffer.allocate(Long.BYTES
+                        + 1
                         + groups.all().stream()
                                 .mapToInt(each -> ROW_BYTES + each.name().length())
                                 .sum())
-                .putLong(id);
+                .putLong(id)
+                .put((byte) (groups.hasUnreadable() ? 1 : 0));
         for (Copy each : groups.all()) {
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))

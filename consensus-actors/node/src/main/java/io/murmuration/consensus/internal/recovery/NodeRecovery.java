@@ -415,6 +415,9 @@ public final class NodeRecovery {
         busy = false;
         founding = 0;
         joinsOnly = next;
+        if (next != 0) {
+            offer.makeRoomFor(next);
+        }
         if (!closed) {
             Transport transport = node.openTransport();
             if (transport != null) {

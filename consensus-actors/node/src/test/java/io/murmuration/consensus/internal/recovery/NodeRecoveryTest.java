@@ -46,6 +46,8 @@ class NodeRecoveryTest {
     private final List<Response> answers = new ArrayList<>();
     private final NodeRecovery recovery = new NodeRecovery(SYSTEM, command -> {}, new Answering());
 
+    private FormerGroups groups = new FormerGroups();
+
     @BeforeEach
     void join() {
         recovery.published(new CoordinationEvent.Joined(CLUSTER, 2));
@@ -85,6 +87,17 @@ class NodeRecoveryTest {
         assertThat(recovery.screen(1, OF_A_VOTER)).isEqualTo(OF_A_VOTER);
     }
 
+    @Test
+    void anOfferReportsAnUnreadableLogUntilItIsRepaired() {
+        Request rows = new Request.CopyState(1, CLUSTER, 0);
+        groups.noteUnreadable();
+        assertThat(((Response.Done) ask(rows)).body()[Long.BYTES]).isOne();
+
+        groups = new FormerGroups();
+
+        assertThat(((Response.Done) ask(rows)).body()[Long.BYTES]).isZero();
+    }
+
     /** A node that only answers. */
     private final class Answering implements NodeRecovery.Node, Transport {
 
@@ -105,7 +118,7 @@ class NodeRecoveryTest {
 
         @Override
         public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId) {
-            return CompletableFuture.completedStage(new FormerGroups());
+            return CompletableFuture.completedStage(groups);
         }
 
         @Override
