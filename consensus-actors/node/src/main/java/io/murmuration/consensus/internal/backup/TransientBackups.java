@@ -467,10 +467,22 @@ public final class TransientBackups {
                 Set<String> there = list();
                 List<Entry> all = written(there);
                 all.sort(order(there));
+                String best = all.isEmpty()
+                        ? ""
+                        : withLongestLog(all.get(all.size() - 1).name(), there);
+                all.sort(Comparator.comparing(each -> each.name().equals(best)));
                 makeRoom(all, true);
             } catch (IOException e) {
                 failure.addSuppressed(e);
             }
+        }
+    }
+
+    private String withLongestLog(String newest, Set<String> there) {
+        try {
+            return mostAdvanced(newest, checked(newest, verify(newest)), there).getKey();
+        } catch (IOException roomIsStillNeeded) {
+            return newest;
         }
     }
 

@@ -149,6 +149,17 @@ class GroupBackupsTest {
         assertThat(kept()).containsExactly(5L, 6L);
     }
 
+    @Test
+    void aRecordThatNeedsRoomLeavesTheBackupWithTheLongestLog() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
+        backups.save(notCurrent("a", 5, 10), bytes -> {});
+        backups.save(notCurrent("b", 6, 1), bytes -> {});
+
+        backups.failed(new IOException("No space left on device"));
+
+        assertThat(kept()).containsExactly(5L);
+    }
+
     private static Backup notCurrent(String node, int applied, int entries) {
         Chunks content = Objects.requireNonNull(backup(applied, entries).group("counter"))
                 .content();
