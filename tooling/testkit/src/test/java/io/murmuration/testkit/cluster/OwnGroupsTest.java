@@ -390,6 +390,26 @@ class OwnGroupsTest {
     }
 
     @Test
+    void anIdleLogIsGivenAlthoughACallOfTheApplicationWaitsForTheGroup() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Node idle = cluster.node(3);
+            cluster.await(idle.coordination().run(Memo.REPLICATED).apply("kept"));
+            cluster.faults().crash(idle);
+            var answer = cluster.node(1)
+                    .coordination()
+                    .run(Memo.REPLICATED)
+                    .within(Duration.ofMinutes(5))
+                    .ask("", ReadMode.LINEARIZABLE);
+            cluster.time().advance(Duration.ofSeconds(5));
+
+            cluster.faults().restart(idle);
+            cluster.time().advance(Duration.ofSeconds(40));
+
+            assertThat(answer).isCompletedWithValue("kept");
+        }
+    }
+
+    @Test
     void twoSuchNodesAreDecommissionedAtOnce() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             ReplicatedGroup<String, String> group = runOnAll(cluster);

@@ -62,6 +62,7 @@ final class ApplicationGroups {
     private static final Duration UNUSED = Duration.ofSeconds(30);
 
     private static final int LOOKS_UNTIL_GIVEN = 5;
+    private static final int LOOKS_UNTIL_CALLED = 10;
     private static final int LOOKS_UNTIL_TOLD = 20;
     private static final int LOOKS_UNTIL_TIDIED = 60;
 
@@ -378,6 +379,9 @@ final class ApplicationGroups {
                         restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2);
                     });
         } else {
+            if (looks % LOOKS_UNTIL_CALLED == LOOKS_UNTIL_CALLED - 1) {
+                host.callForLogs(each);
+            }
             if (looks == LOOKS_UNTIL_TOLD) {
                 LOG.error(
                         "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"

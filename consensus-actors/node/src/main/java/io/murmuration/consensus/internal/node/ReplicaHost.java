@@ -906,6 +906,21 @@ final class ReplicaHost {
         }
     }
 
+    /**
+     * Asks each node to add a replica, which tells those with an idle log that it is needed. Only
+     * one call searches for a leader, so the application's calls can hold back the usual request.
+     */
+    void callForLogs(HostedReplica each) {
+        if (mayAsk(each) && !each.configuration.isVoter(each.replica)) {
+            GroupClient group = calls(each.name).within(Duration.ofMillis(500));
+            ReplicaAddress self = self(each.replica);
+            for (String endpoint : located.values()) {
+                group.ask((core, deadline, now) ->
+                        core.askAt(endpoint, id -> new Request.AddReplica(id, self), deadline, now));
+            }
+        }
+    }
+
     private void tellLocated(HostedReplica each) {
         each.actor.tell(new RaftActor.Located(
                 each.search.endpoints(located), each.replica == replicaId ? rivals : List.of(), members));
