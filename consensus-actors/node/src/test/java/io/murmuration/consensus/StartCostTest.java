@@ -30,8 +30,11 @@ class StartCostTest {
     private static final String ADVICE = "; if that is intended, run this test with -D" + UPDATE + "=true";
     private static final int MAX_CLASSES = 2_300;
     private static final int MAX_CLASSES_WITH_REMOTING = 3_900;
-    private static final int MAX_OWN_LAMBDAS = 620;
+    private static final int MAX_OWN_LAMBDAS = 570;
     private static final int MAX_DIFFERENCES = 120;
+
+    /** These parts run before the first write only if the machine is slow. */
+    private static final String OF_TIMERS = ".*([Aa]utopilot|[.]recovery[.]).*";
 
     @TempDir
     Path folder;
@@ -71,6 +74,7 @@ class StartCostTest {
 
         assertThat(classes.size()).as("classes of libraries").isBetween(1_000, MAX_CLASSES);
         assertThat(loaded.stream().filter(name -> name.startsWith("io.murmuration.") && name.contains("$$Lambda")))
+                .filteredOn(name -> !name.matches(OF_TIMERS))
                 .hasSizeLessThan(MAX_OWN_LAMBDAS);
         assertThat(classes).noneMatch(name -> name.endsWith("LocalReceptionist$"));
         if (Boolean.getBoolean(UPDATE)) {
