@@ -55,8 +55,9 @@ class SplitBrainTest {
                 singleton { hand-over-retry-interval = 200 ms, lease-retry-interval = 500 ms }
               }
             }
-            murmuration.consensus.locks.session-ttl = 2 s
-            murmuration.akka-lease.heartbeat-timeout = 4 s
+            murmuration.consensus.locks.session-ttl = 10 s
+            # A side that loses its lease just after its decision decides again, and downs itself.
+            murmuration.akka-lease.heartbeat-timeout = 20 s
             """;
 
     private static final EntityTypeKey<String> CARTS = EntityTypeKey.create(String.class, "cart");
