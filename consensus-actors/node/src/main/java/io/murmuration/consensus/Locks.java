@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A callback on the future of a lock counts as the thread that made that request, unless it runs
  * on another executor.
- *
- * <p>A callback on the future of a lock counts as the thread that made that request, unless it runs
- * on another executor.
  */
 public final class Locks {
 
