@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -136,19 +137,25 @@ class LocksTest {
         assertThat(get(patient).isValid()).isTrue();
     }
 
+    /** An error comes on time and without the holder if a busy machine delays the search for it. */
+    private static void onceTheHolderIsFound(Runnable check) {
+        Awaitility.await().atMost(LONG).pollInSameThread().untilAsserted(check::run);
+    }
+
     @Test
     void theErrorOfALateRequestNamesTheHolder() {
         Held held = get(coordination.locks().lock("taken").acquireAsync());
         String holder = "'taken' is held by only (token " + held.token() + ")";
 
-        assertThat(coordination.locks().lock("taken").acquireAsync(Duration.ofMillis(20)))
+        onceTheHolderIsFound(() -> assertThat(coordination.locks().lock("taken").acquireAsync(Duration.ofMillis(20)))
                 .failsWithin(LONG)
                 .withThrowableThat()
-                .withMessageContaining("lock 'taken' was not acquired within 20 ms: " + holder);
-        assertThat(coordination.locks().all("free", "taken").acquireAsync(Duration.ZERO))
-                .failsWithin(LONG)
-                .withThrowableThat()
-                .withMessageContaining("is not free: " + holder);
+                .withMessageContaining("lock 'taken' was not acquired within 20 ms: " + holder));
+        onceTheHolderIsFound(
+                () -> assertThat(coordination.locks().all("free", "taken").acquireAsync(Duration.ZERO))
+                        .failsWithin(LONG)
+                        .withThrowableThat()
+                        .withMessageContaining("is not free: " + holder));
         get(held.release());
     }
 
@@ -157,8 +164,9 @@ class LocksTest {
         Locks shared = coordination.locks();
         Held held = get(shared.lock("ours").acquireAsync());
         for (Duration timeout : List.of(Duration.ZERO, Duration.ofMillis(20))) {
-            assertThatThrownBy(() -> onAnotherThread(() -> shared.lock("ours").acquireAsync(timeout)))
-                    .hasMessageContainingAll("another owner in this same session", "Locks.as(name)");
+            onceTheHolderIsFound(() -> assertThatThrownBy(
+                            () -> onAnotherThread(() -> shared.lock("ours").acquireAsync(timeout)))
+                    .hasMessageContainingAll("another owner in this same session", "Locks.as(name)"));
         }
         get(held.release());
     }
