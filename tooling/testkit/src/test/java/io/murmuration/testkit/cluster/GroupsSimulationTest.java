@@ -77,6 +77,12 @@ class GroupsSimulationTest {
         play(seed, VOLUMES, true, Run::shrink);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void theOnlyLogOfAGroupReachesTheInstanceThatWaitsForIt(long seed) {
+        play(seed, VOLUMES, true, Run::giveIdleLog);
+    }
+
     private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<Run> script) {
         try (Platform platform = new Platform(settings)) {
             Run run = new Run(platform, new SplittableRandom(seed), hasVolumes);
@@ -154,6 +160,38 @@ class GroupsSimulationTest {
             }
             platform.running.forEach(this::run);
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
+        }
+
+        /** The instance with the log returns without running the group, and may be decommissioned. */
+        void giveIdleLog() {
+            List<Instance> others = new ArrayList<>(platform.start(3));
+            Instance first = others.remove(random.nextInt(3));
+            run(first);
+            write(first);
+            platform.crash(List.of(first));
+            CompletionStage<String> early = random.nextBoolean() ? readPatiently(others.get(0)) : null;
+            pause();
+            List<Instance> idle = List.of(platform.restart(first));
+            settle();
+            if (random.nextBoolean()) {
+                note("cut off and decommission", idle);
+                platform.cutOff(idle, true);
+                CompletionStage<?> done = idle.get(0).coordination.decommission(Duration.ofMinutes(2));
+                pause();
+                platform.cutOff(idle, false);
+                platform.await(done);
+                platform.crash(idle);
+            }
+            assertThat(platform.await(early != null ? early : readPatiently(others.get(0))))
+                    .isEqualTo("" + acknowledged);
+        }
+
+        private CompletionStage<String> readPatiently(Instance at) {
+            run(at);
+            return at.coordination
+                    .ask(Memo.REPLICATED)
+                    .within(Duration.ofHours(1))
+                    .ask("", ReadMode.LINEARIZABLE);
         }
 
         void shrink() {

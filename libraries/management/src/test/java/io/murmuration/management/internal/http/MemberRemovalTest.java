@@ -40,15 +40,15 @@ class MemberRemovalTest {
         register("alpha", 1, 0);
         register("beta", 2, 0);
         register("beta", 3, MemoryNode.get(NODE.coordination().leases().grant(Duration.ofHours(1))));
-        ActorSystem<Void> beta = startBeta(NODE.membership());
+        ActorSystem<Void> beta = start("beta", NODE.membership());
         try {
-            await().atMost(PATIENCE).until(() -> betaLives(NODE.membership()));
+            await().atMost(PATIENCE).until(() -> lives("beta", NODE.membership()));
             NODE.ask(409, "DELETE", "/members?name=beta", "");
             assertThat(ports()).containsExactly(1, 2, 3);
         } finally {
             beta.terminate();
         }
-        await().atMost(PATIENCE).until(() -> !betaLives(NODE.membership()));
+        await().atMost(PATIENCE).until(() -> !lives("beta", NODE.membership()));
 
         NODE.ask(200, "DELETE", "/members?name=beta", "");
 
@@ -67,39 +67,67 @@ class MemberRemovalTest {
         try {
             InetSocketAddress address = MemoryNode.get(Management.get(waiting).start());
             Coordination.get(waiting).start();
-            Membership members = Membership.get(waiting);
-            MemoryNode.get(members.join());
-            ActorSystem<Void> beta = startBeta(members);
-            try {
-                await().atMost(PATIENCE).until(() -> betaLives(members));
-            } finally {
-                beta.terminate();
-            }
-            await().atMost(PATIENCE).until(() -> !betaLives(members));
 
-            String host = "Host: 127.0.0.1:" + address.getPort() + "\r\n";
-            try (RawRequest answer = new RawRequest(address, "DELETE", "/members?name=beta", host, "")) {
-                assertThat(answer.body()).contains("the store has not recorded");
-                assertThat(answer.status()).isEqualTo(200);
-            }
+            assertThat(removeAMember(Membership.get(waiting), address)).contains("the store has not recorded");
         } finally {
             waiting.terminate();
             waiting.getWhenTerminated().toCompletableFuture().join();
         }
     }
 
-    private static ActorSystem<Void> startBeta(Membership members) {
-        Member seed = members.view().member(members.view().self()).orElseThrow();
-        Config config = ConfigFactory.parseString(
-                "murmuration.membership { name = beta, bind.port = 0, seeds = \"" + seed.address() + "\" }");
-        ActorSystem<Void> beta =
+    @Test
+    void soDoesOneAtANodeWithoutTheStore(@TempDir Path folder) throws IOException {
+        Config config =
+                ConfigFactory.parseString("""
+                murmuration.membership { name = plain, bind.port = 0, seeds = "%s" }
+                murmuration.management { bind.port = 0, run-dir = "%s" }
+                """.formatted(self(NODE.membership()).address(), folder));
+        ActorSystem<Void> plain =
                 ActorSystem.create(Behaviors.empty(), "service", config.withFallback(ConfigFactory.load()));
-        MemoryNode.get(Membership.get(beta).join());
-        return beta;
+        try {
+            InetSocketAddress address = MemoryNode.get(Management.get(plain).start());
+
+            assertThat(removeAMember(Membership.get(plain), address)).contains("this node does not use the store");
+        } finally {
+            plain.terminate();
+            plain.getWhenTerminated().toCompletableFuture().join();
+        }
     }
 
-    private static boolean betaLives(Membership members) {
-        return members.view().member("beta").filter(Member::isLive).isPresent();
+    /** Lets a member come and go, and returns the answer to its removal. */
+    private static String removeAMember(Membership members, InetSocketAddress management) throws IOException {
+        MemoryNode.get(members.join());
+        ActorSystem<Void> gamma = start("gamma", members);
+        try {
+            await().atMost(PATIENCE).until(() -> lives("gamma", members));
+        } finally {
+            gamma.terminate();
+        }
+        await().atMost(PATIENCE).until(() -> !lives("gamma", members));
+
+        String host = "Host: 127.0.0.1:" + management.getPort() + "\r\n";
+        try (RawRequest answer = new RawRequest(management, "DELETE", "/members?name=gamma", host, "")) {
+            String body = answer.body();
+            assertThat(answer.status()).isEqualTo(200);
+            return body;
+        }
+    }
+
+    private static Member self(Membership members) {
+        return members.view().member(members.view().self()).orElseThrow();
+    }
+
+    private static ActorSystem<Void> start(String name, Membership seed) {
+        Config config = ConfigFactory.parseString("murmuration.membership { name = %s, bind.port = 0, seeds = \"%s\" }"
+                .formatted(name, self(seed).address()));
+        ActorSystem<Void> system =
+                ActorSystem.create(Behaviors.empty(), "service", config.withFallback(ConfigFactory.load()));
+        MemoryNode.get(Membership.get(system).join());
+        return system;
+    }
+
+    private static boolean lives(String name, Membership members) {
+        return members.view().member(name).filter(Member::isLive).isPresent();
     }
 
     private static void register(String node, int port, long lease) {
