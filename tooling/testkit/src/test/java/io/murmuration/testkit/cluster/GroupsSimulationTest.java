@@ -162,7 +162,7 @@ class GroupsSimulationTest {
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
         }
 
-        /** The instance with the log returns without running the group, and may be decommissioned. */
+        /** The instance with the log returns, does not run the group, and may leave for good. */
         void giveIdleLog() {
             List<Instance> others = new ArrayList<>(platform.start(3));
             Instance first = others.remove(random.nextInt(3));
