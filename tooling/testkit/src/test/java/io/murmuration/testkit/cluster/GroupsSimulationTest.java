@@ -83,6 +83,13 @@ class GroupsSimulationTest {
         play(seed, VOLUMES, true, Run::giveIdleLog);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aReadErrorCostsNoWriteIfItPassesAndDoesNotStopAClaimIfItLasts(long seed) {
+        String settings = "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
+        play(seed, transientInstances() + settings, false, Run::failReads);
+    }
+
     private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<Run> script) {
         try (Platform platform = new Platform(settings)) {
             Run run = new Run(platform, new SplittableRandom(seed), hasVolumes);
@@ -162,8 +169,36 @@ class GroupsSimulationTest {
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
         }
 
+        /** The store loses its majority while the disk with the only log of the group fails. */
+        void failReads() throws ReflectiveOperationException {
+            platform.start(1);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            List<Instance> voters = List.copyOf(platform.running);
+            Instance spare = platform.start(1).get(0);
+            run(spare);
+            write(spare);
+            assertThat(acknowledged).isOne();
+            Runnable repair = ReadErrors.in(spare.disk, Memo.REPLICATED.name());
+            platform.crash(voters.subList(0, 2));
+            boolean isRepaired = random.nextInt(4) > 0;
+            if (isRepaired) {
+                // No claim begins within the first 25 s.
+                int seconds = 25 + random.nextInt(30);
+                story.add("repair after " + seconds + " s");
+                platform.pass(Duration.ofSeconds(seconds));
+                repair.run();
+            }
+            platform.pass(Duration.ofSeconds(90));
+            settle();
+            assertThat(ArbiterTest.status(voters.get(2)).loss()).isNotEmpty();
+            if (isRepaired) {
+                platform.await("the group answers", () -> reads(spare));
+            }
+        }
+
         /** The instance with the log returns, does not run the group, and may leave for good. */
-        void giveIdleLog() {
+        void giveIdleLog() throws ReflectiveOperationException {
             List<Instance> others = new ArrayList<>(platform.start(3));
             Instance first = others.remove(random.nextInt(3));
             run(first);
@@ -173,6 +208,14 @@ class GroupsSimulationTest {
             pause();
             List<Instance> idle = List.of(platform.restart(first));
             settle();
+            if (early == null && random.nextBoolean()) {
+                note("fail reads", idle);
+                Runnable repair = ReadErrors.in(idle.get(0).disk, Memo.REPLICATED.name());
+                assertThat(decommissions(idle.get(0)))
+                        .as("a decommission that leaves the only log behind")
+                        .isFalse();
+                repair.run();
+            }
             if (random.nextBoolean()) {
                 note("cut off and decommission", idle);
                 platform.cutOff(idle, true);

@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +63,9 @@ public final class FormerGroups {
     }
 
     private final Map<String, Copy> best = new TreeMap<>();
+
+    /** The logs that were offered, each by its place and its identity. */
+    private final Set<String> read = new TreeSet<>();
 
     private final List<Long> clusters;
     private final @Nullable Path folder;
@@ -151,6 +156,21 @@ public final class FormerGroups {
                 each.parts().clear();
             }
         }
+    }
+
+    public void noteRead(String log) {
+        read.add(log);
+    }
+
+    public boolean hasRead(String log) {
+        return read.contains(log);
+    }
+
+    /** Returns an empty one, for another try at the logs that were left out. */
+    public FormerGroups forRetry() {
+        FormerGroups rest = new FormerGroups(clusters, folder);
+        rest.read.addAll(read);
+        return rest;
     }
 
     /** A log was left out that a repair of its disk may bring back. */

@@ -577,7 +577,7 @@ final class ApplicationGroups {
     /**
      * The groups that do not run here, and still count on this node.
      *
-     * @param kept those whose logs the store has refused
+     * @param kept those whose logs are unreadable, or refused by the store
      * @param led this node's replicas in those with a leader, which need no log but count its vote
      * @param advice what to do about the kept ones
      */
@@ -594,6 +594,7 @@ final class ApplicationGroups {
             refusal = null;
             List<String> kept = new ArrayList<>(idle);
             Map<String, Long> led = new TreeMap<>();
+            List<String> readErrors = new ArrayList<>();
             CompletionStage<?> all = CompletableFuture.completedStage(true);
             for (String name : idle) {
                 // Each group without a leader takes a second to show that.
@@ -603,11 +604,24 @@ final class ApplicationGroups {
                                 ? withLog(name, () -> logs.replicaOf(name))
                                         .thenAccept(id -> led.put(name, id))
                                         .thenApply(noted -> true)
-                                : lastState(name).thenCompose(state -> using(state, give(state, untilNanos))))
-                        .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
+                                : withLog(name, () -> readUnlessDamaged(name))
+                                        .thenCompose(state -> using(state, give(state, untilNanos))))
+                        .handleAsync(
+                                (isDone, failure) -> failure != null
+                                        ? readErrors.add(String.valueOf(
+                                                GroupClient.causeOf(failure).getMessage()))
+                                        : isDone && kept.remove(name),
+                                actor);
             }
             return all.thenApply(last -> {
                 idle.forEach(busy::remove);
+                if (!readErrors.isEmpty()) {
+                    return new Idle(
+                            kept,
+                            led,
+                            readErrors.get(0)
+                                    + ". Repair that, or stop the node and use `raft remove` to give them up");
+                }
                 CoordinationException why = refusal;
                 return new Idle(
                         kept,
@@ -617,6 +631,16 @@ final class ApplicationGroups {
                                 : String.valueOf(why.getMessage()));
             });
         });
+    }
+
+    /** No repair brings a damaged log back. Any other failure is thrown; on any thread. */
+    private State readUnlessDamaged(String name) {
+        try {
+            return logs.read(name, null);
+        } catch (DamagedLogException damaged) {
+            LOG.error("a log cannot be read: group={}", name, damaged);
+            return State.none(name);
+        }
     }
 
     private void parkIfUnused(String name, Duration delay) {

@@ -533,8 +533,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId) {
-        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId);
+    public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId, FormerGroups into) {
+        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId, into);
     }
 
     @Override

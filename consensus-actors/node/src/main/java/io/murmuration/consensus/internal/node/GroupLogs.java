@@ -277,40 +277,66 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * Offers the closed logs that this node has of the groups of a cluster, also those that it has
      * set aside. One that cannot be read costs no other.
      *
-     * @param isFatal whether to throw the failure of a log that is not set aside
+     * @param isFatal whether to throw a failure. A log that was set aside can be fatal only if it
+     *     is undamaged and known to be of that cluster
      */
     public void offerTo(FormerGroups groups, long cluster, Predicate<RuntimeException> isFatal) {
         if (directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
-            directory.groups().forEach(group -> offer(group, directory.logDisk(group), groups, cluster, isFatal));
+            try {
+                for (String group : directory.groups()) {
+                    offer(group, directory.logDisk(group), false, groups, cluster, isFatal);
+                }
+            } catch (LogException e) {
+                leaveOut(directory.place(), e, isFatal.test(e), groups);
+            }
         }
         try {
-            directory.forEachLogAside((group, disk) -> offer(group, disk, groups, cluster, any -> false));
+            directory.forEachLogAside((group, disk) -> offer(group, disk, true, groups, cluster, isFatal));
         } catch (IOException e) {
+            groups.noteUnreadable();
             LOG.error("the logs that were set aside cannot be listed: reason={}", FileErrors.text(e));
         }
     }
 
     private void offer(
-            String group, Disk disk, FormerGroups groups, long cluster, Predicate<RuntimeException> isFatal) {
+            String group,
+            Disk disk,
+            boolean isAside,
+            FormerGroups groups,
+            long cluster,
+            Predicate<RuntimeException> isFatal) {
+        boolean isOfCluster = false;
         try {
-            if (!group.equals(Coordination.STORE)
-                    && hasLog(disk)
-                    && SegmentedLog.identity(disk).clusterId() == cluster) {
-                ReplicaIdentity identity = SegmentedLog.identity(disk);
+            if (group.equals(Coordination.STORE) || !hasLog(disk)) {
+                return;
+            }
+            ReplicaIdentity identity = SegmentedLog.identity(disk);
+            String key = disk.place() + " " + identity;
+            isOfCluster = identity.clusterId() == cluster;
+            if (isOfCluster && !groups.hasRead(key)) {
                 try (SegmentedLog log = SegmentedLog.open(disk, identity, settings, new SecureRandom())) {
                     SnapshotMeta snapshot = log.snapshot();
                     if (snapshot != null) {
                         groups.offer(
                                 freeze(group, log, snapshot), cluster, identity.replicaId(), "the log of this node");
                     }
+                    groups.noteRead(key);
                 }
             }
         } catch (RuntimeException e) {
-            if (isFatal.test(e)) {
-                throw e;
-            }
-            LOG.error("a log cannot be read for the next cluster: folder={} reason={}", disk.place(), e.getMessage());
+            boolean isNeeded = !isAside || (isOfCluster && !(e instanceof DamagedLogException));
+            leaveOut(disk.place(), e, isNeeded && isFatal.test(e), groups);
         }
+    }
+
+    private static void leaveOut(String place, RuntimeException failure, boolean isFatal, FormerGroups groups) {
+        if (isFatal) {
+            throw failure;
+        }
+        if (!(failure instanceof DamagedLogException)) {
+            groups.noteUnreadable();
+        }
+        LOG.error("a log cannot be read for the next cluster: folder={} reason={}", place, failure.getMessage());
     }
 
     /** Returns the replica whose log of a group this node has; 0 if it has none that works. */

@@ -20,7 +20,6 @@ import io.murmuration.consensus.life.LifeSettings;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.life.NodeProcess;
-import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.consensus.transport.Aside;
@@ -111,7 +110,7 @@ final class VoterNode implements NodeProcess {
                 : new BackupFolder(Path.of(wanted.dir()), cluster, wanted.keep()).latest();
     }
 
-    CompletionStage<FormerGroups> pauseAndReadGroups(long cluster) {
+    CompletionStage<FormerGroups> pauseAndReadGroups(long cluster, FormerGroups groups) {
         if (hosts != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
             hosts.groups.pause();
         }
@@ -119,14 +118,8 @@ final class VoterNode implements NodeProcess {
         awaitPause(closed);
         return closed.thenApplyAsync(
                 now -> directory.whileOpen(() -> {
-                    FormerGroups groups = new FormerGroups(List.of(), directory.folder());
                     try {
-                        logs.offerTo(groups, cluster, failure -> {
-                            if (!(failure instanceof DamagedLogException)) {
-                                groups.noteUnreadable();
-                            }
-                            return false;
-                        });
+                        logs.offerTo(groups, cluster, failure -> false);
                     } catch (OutOfMemoryError e) {
                         groups.clear();
                         throw e;

@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,11 @@ public final class LogFetch {
     private static final long SILENT_NANOS = Duration.ofSeconds(30).toNanos();
     private static final Duration NOTICED = Duration.ofSeconds(5);
 
+    /** A node is asked that often for a log that its disk has failed to read. */
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    private record Source(DiscoveredNode node, long cluster) {}
+
     /** A log in an offer. Its copy has the parts that have arrived. */
     private record Row(DiscoveredNode node, long offer, int firstPart, int parts, Copy copy) {}
 
@@ -68,8 +75,11 @@ public final class LogFetch {
     /** Why a log cannot be copied although its node answers; empty if nothing is in the way. */
     private String obstacle = "";
 
-    /** Names a node with a failing disk. A person can repair that, but no claim waits for it. */
-    private String unreadable = "";
+    /** The offers that lack a log. A failing disk gets as much time as a silent node. */
+    private final Set<Source> unreadable = new LinkedHashSet<>();
+
+    /** Since when nothing else is left to copy; null before that. */
+    private @Nullable Long retriedNanos;
 
     /**
      * @param groups receives the logs
@@ -123,8 +133,9 @@ public final class LogFetch {
     private void addRows(DiscoveredNode node, long cluster, ByteBuffer in) {
         long offer = in.getLong();
         if (in.get() != 0) {
-            unreadable =
-                    node.name() + " cannot read the files of a group, and logs why (stop it to recover without them)";
+            unreadable.add(new Source(node, cluster));
+        } else {
+            unreadable.remove(new Source(node, cluster));
         }
         for (int first = 1; in.hasRemaining(); ) {
             byte[] name = new byte[in.get()];
@@ -149,13 +160,7 @@ public final class LogFetch {
             groups.clear();
             then.accept(new Result(groups, obstacle, true));
         } else if (next == null) {
-            String lacking = interrupted.stream()
-                    .map(Row::copy)
-                    .filter(groups::lacks)
-                    .map(each -> "group '" + each.name() + "' needs " + each.origin() + ", which has not arrived")
-                    .findFirst()
-                    .orElse(unreadable);
-            then.accept(new Result(groups, lacking, false));
+            finishOrRetry();
         } else {
             LOG.info(
                     "copying a log: group={} node={} parts={}",
@@ -163,6 +168,40 @@ public final class LogFetch {
                     next.node().name(),
                     next.parts());
             copy(next);
+        }
+    }
+
+    private void finishOrRetry() {
+        List<String> failing =
+                unreadable.stream().map(each -> each.node().name()).distinct().toList();
+        if (!failing.isEmpty()) {
+            if (retriedNanos == null) {
+                retriedNanos = replicas.nowNanos();
+                LOG.warn("the next cluster waits for disks that fail to read the logs of groups: nodes={}", failing);
+            }
+            if (replicas.nowNanos() - retriedNanos < SILENT_NANOS) {
+                replicas.after(RETRY, this::retry);
+                return;
+            }
+            LOG.error("the logs of groups are still unreadable, and may have newer writes: nodes={}", failing);
+        }
+        String lacking = interrupted.stream()
+                .map(Row::copy)
+                .filter(groups::lacks)
+                .map(each -> "group '" + each.name() + "' needs " + each.origin() + ", which has not arrived")
+                .findFirst()
+                .orElse(
+                        failing.isEmpty()
+                                ? ""
+                                : failing.get(0)
+                                        + " cannot read the files of a group, and logs why (stop it to recover without them)");
+        then.accept(new Result(groups, lacking, false));
+    }
+
+    private void retry() {
+        for (Source each : List.copyOf(unreadable)) {
+            awaited.add(each.node().name());
+            askForOffer(each.node(), each.cluster(), ANSWER, replicas.nowNanos());
         }
     }
 

@@ -7,10 +7,13 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.log.NodeDirectory;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,21 +46,56 @@ final class LogOffer {
     /** The other node may first wait for a slow one, or copy from it. */
     private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    private record Offer(long id, CompletableFuture<FormerGroups> groups) {
+    /** The logs of one cluster. It only grows, as several nodes may copy from it at once. */
+    private final class Offer {
 
-        /** Returns the rows for 0, and then the parts of the groups; null beyond them. */
-        byte @Nullable [] part(long number) {
-            if (number <= 0 || !groups.isDone()) {
-                return number != 0 ? null : groups.isDone() ? rows(id, groups.join()) : new byte[0];
+        private final long id = ++lastId;
+        private final long cluster;
+        private final List<Copy> copies = new ArrayList<>();
+        private CompletableFuture<FormerGroups> reading;
+
+        /** Whether the result of that reading is among the copies. */
+        private boolean isListed;
+
+        Offer(long cluster) {
+            this.cluster = cluster;
+            NodeDirectory directory = node.openDirectory();
+            FormerGroups groups = new FormerGroups(List.of(), directory == null ? null : directory.folder());
+            reading = node.pauseAndReadGroups(cluster, groups).toCompletableFuture();
+        }
+
+        /** Returns the answer for 0. Each request after an incomplete one tries the disk again. */
+        byte[] list() {
+            if (isListed && reading.join().hasUnreadable()) {
+                reading = node.pauseAndReadGroups(cluster, reading.join().forRetry())
+                        .toCompletableFuture();
+                isListed = false;
             }
+            if (!reading.isDone()) {
+                return new byte[0];
+            }
+            if (!isListed) {
+                copies.addAll(reading.join().all());
+                isListed = true;
+            }
+            return rows(id, copies, reading.join().hasUnreadable());
+        }
+
+        /** Returns the parts of the copies, from 1; null beyond them. */
+        byte @Nullable [] part(long number) {
             long rest = number - 1;
-            for (Copy each : groups.join().all()) {
-                if (rest < each.parts().size()) {
+            for (Copy each : copies) {
+                if (rest >= 0 && rest < each.parts().size()) {
                     return each.parts().get((int) rest);
                 }
                 rest -= each.parts().size();
             }
             return null;
+        }
+
+        void clear() {
+            copies.forEach(each -> each.parts().clear());
+            reading.minimalCompletionStage().thenAccept(FormerGroups::clear);
         }
     }
 
@@ -67,9 +105,6 @@ final class LogOffer {
 
     /** By their clusters. */
     private final Map<Long, Offer> offers = new TreeMap<>();
-
-    /** The last offer that has reported an unreadable log. The next try may follow a repair. */
-    private @Nullable Offer incomplete;
 
     private long lastId;
     private long askedNanos;
@@ -86,20 +121,14 @@ final class LogOffer {
 
     Response answer(Request.CopyState request) {
         askedNanos = replicas.nowNanos();
-        Offer offer = request.offset() == 0
-                ? offerOf(request.index())
-                : offers.values().stream()
-                        .filter(each -> each.id() == request.index())
-                        .findAny()
-                        .orElse(null);
         try {
-            byte[] part = offer == null ? null : offer.part(request.offset());
-            if (offer != null
-                    && part != null
-                    && part.length > 0
-                    && offer.groups().join().hasUnreadable()) {
-                incomplete = offer;
-            }
+            byte[] part = request.offset() == 0
+                    ? offerOf(request.index()).list()
+                    : offers.values().stream()
+                            .filter(each -> each.id == request.index())
+                            .findAny()
+                            .map(each -> each.part(request.offset()))
+                            .orElse(null);
             return part == null
                     ? new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.COMPACTED, "it has no such copy", 0)
                     : new Response.Done(request.id(), 0, 0, part);
@@ -112,7 +141,7 @@ final class LogOffer {
     }
 
     private void dropOffers() {
-        offers.values().forEach(each -> each.groups().minimalCompletionStage().thenAccept(FormerGroups::clear));
+        offers.values().forEach(Offer::clear);
         offers.clear();
     }
 
@@ -129,14 +158,7 @@ final class LogOffer {
         if (offers.size() == MOST_OFFERS && !offers.containsKey(cluster)) {
             dropOffers();
         }
-        Offer repaired = incomplete;
-        if (repaired != null && offers.remove(cluster, repaired)) {
-            repaired.groups().join().clear();
-        }
-        long id = ++lastId;
-        return offers.computeIfAbsent(
-                cluster,
-                absent -> new Offer(id, node.pauseAndReadGroups(cluster).toCompletableFuture()));
+        return offers.computeIfAbsent(cluster, Offer::new);
     }
 
     /** The node has entered a cluster. After a restart, that may still be the offered one. */
@@ -174,15 +196,15 @@ final class LogOffer {
         }
     }
 
-    private static byte[] rows(long id, FormerGroups groups) {
+    private static byte[] rows(long id, List<Copy> copies, boolean hasUnreadable) {
         ByteBuffer rows = ByteBuffer.allocate(Long.BYTES
                         + 1
-                        + groups.all().stream()
+                        + copies.stream()
                                 .mapToInt(each -> ROW_BYTES + each.name().length())
                                 .sum())
                 .putLong(id)
-                .put((byte) (groups.hasUnreadable() ? 1 : 0));
-        for (Copy each : groups.all()) {
+                .put((byte) (hasUnreadable ? 1 : 0));
+        for (Copy each : copies) {
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))
                     .putLong(each.group().index())

@@ -85,7 +85,7 @@ public final class NodeRecovery {
         LogSettings logSettings();
 
         /** Stops the groups of applications in that cluster, and reads the node's logs of them. */
-        CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId);
+        CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId, FormerGroups into);
 
         void resumeGroups();
 

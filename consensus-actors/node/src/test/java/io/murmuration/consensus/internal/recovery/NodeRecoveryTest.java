@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.life.GoneVoters;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -20,6 +23,7 @@ import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +102,47 @@ class NodeRecoveryTest {
         assertThat(((Response.Done) ask(rows)).body()[Long.BYTES]).isZero();
     }
 
+    @Test
+    void aCopyGoesOnWhileAnotherNodeAsksForAnUnreadableLog() {
+        offer("second", 2);
+        groups.noteUnreadable();
+        long offer = ByteBuffer.wrap(copy(CLUSTER, 0)).getLong();
+        groups = new FormerGroups();
+        offer("first", 1);
+
+        copy(CLUSTER, 0);
+
+        assertThat(copy(offer, 1)).containsExactly(2);
+        assertThat(copy(offer, 2)).containsExactly(1);
+    }
+
+    @Test
+    void aNodeFreesItsCopiesInTheNextCluster() {
+        Spool early = offer("early", 1);
+        groups.noteUnreadable();
+        copy(CLUSTER, 0);
+        groups = new FormerGroups();
+        Spool late = offer("late", 2);
+        copy(CLUSTER, 0);
+
+        recovery.published(new CoordinationEvent.Joined(ClusterIdLineage.successorOf(CLUSTER, 5), 2));
+
+        assertThat(early).isEmpty();
+        assertThat(late).isEmpty();
+    }
+
+    private Spool offer(String group, int content) {
+        Spool parts = groups.newSpool();
+        parts.add(new byte[] {(byte) content});
+        Parking.Log end = new Parking.Log(2, 1, 1, List.of());
+        groups.offer(new FormerGroups.Copy(CLUSTER, new Backup.Group(group, 1, 1, 0), end, parts, "a test"));
+        return parts;
+    }
+
+    private byte[] copy(long index, int part) {
+        return ((Response.Done) ask(new Request.CopyState(1, index, part))).body();
+    }
+
     /** A node that only answers. */
     private final class Answering implements NodeRecovery.Node, Transport {
 
@@ -117,7 +162,7 @@ class NodeRecoveryTest {
         }
 
         @Override
-        public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId) {
+        public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId, FormerGroups into) {
             return CompletableFuture.completedStage(groups);
         }
 

@@ -1,0 +1,29 @@
+package io.murmuration.testkit.cluster;
+
+import io.murmuration.consensus.log.MemoryDirectory;
+import java.lang.reflect.Field;
+import java.util.Map;
+
+/** A fault of a disk that {@link MemoryDirectory} does not offer to its users. */
+final class ReadErrors {
+
+    private ReadErrors() {}
+
+    /** Keeps the identity of a log listed, but fails to open it. Returns the repair. */
+    static Runnable in(MemoryDirectory directory, String group) throws ReflectiveOperationException {
+        Map<?, ?> folders = (Map<?, ?>) field(field(directory, "place"), "folders");
+        return hide((Map<?, ?>) field(folders.get("groups/" + group), "files"));
+    }
+
+    private static <K, V> Runnable hide(Map<K, V> files) {
+        K name = files.keySet().stream().filter("identity"::equals).findAny().orElseThrow();
+        V body = files.put(name, null);
+        return () -> files.put(name, body);
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+}
