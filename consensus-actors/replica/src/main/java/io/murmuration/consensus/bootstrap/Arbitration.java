@@ -706,7 +706,7 @@ public final class Arbitration implements Permit {
         }
         intruding = grounds.whyIntruding(seen);
         if (record != null && isCurrent()) {
-            survival.look(record, seen.replicas(), now);
+            survival.look(record, seen.replicas(), store, now);
             if (renewal == null && seen.hearsLeader()) {
                 leadPassing.renew(record, seen.replicas(), now);
             }
