@@ -45,6 +45,14 @@ public final class AutopilotCore {
             return List.of();
         }
 
+        /**
+         * Returns the most replicas of an application's group whose only voter is on this node, or
+         * whose voters are changing; 0 if there is no such group.
+         */
+        default int replicasOfLoneGroup() {
+            return 0;
+        }
+
         /** Calls {@link AutopilotCore#wake} after a delay. At most one such call is due. */
         void wakeAfter(Duration delay);
 
@@ -80,6 +88,11 @@ public final class AutopilotCore {
     private static final Duration SOON = Duration.ofMillis(20);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
+    /** The second instance has so long to join the groups of the first, and to vote in them. */
+    private static final Duration GROUPS_JOINED = Duration.ofSeconds(10);
+
+    private static final Duration GROUPS_GROWN = Duration.ofMinutes(1);
+
     /** A step is refused while the one before it ends. So many failures in a row are unusual. */
     private static final int USUAL_FAILURES = 20;
 
@@ -113,6 +126,9 @@ public final class AutopilotCore {
 
     /** How often in a row the last step has failed. */
     private int failures;
+
+    /** Since when the store could have had a second voter; null if it cannot. */
+    private @Nullable Long growsNanos;
 
     private String lastStep = "";
     private List<String> warnings = List.of();
@@ -252,7 +268,7 @@ public final class AutopilotCore {
                 && !outdated
                 && status.role().equals("leader")) {
             observe(status, now);
-            act(status, look.paused);
+            act(status, look.paused, now);
         }
         if (hurries && !busy) {
             lookSoon();
@@ -267,7 +283,7 @@ public final class AutopilotCore {
         absenceTracker.observe(active.keySet(), id -> active.getOrDefault(id, false), now);
     }
 
-    private void act(GroupStatus status, @Nullable String paused) {
+    private void act(GroupStatus status, @Nullable String paused, long now) {
         boolean chooses = group.isStore() || goal.isTransient();
         GroupView groupView = GroupView.of(status, node.view(), absenceTracker, goal, group.isStore())
                 .following(chooses ? node.votersOfStore() : List.of());
@@ -277,9 +293,12 @@ public final class AutopilotCore {
         // A learner that is catching up may be promoted with the next tick.
         restTicks = decision.restTicks(status.replicas().stream().allMatch(ReplicaStatus::active)
                 && groupView.replicaInfos().stream().allMatch(ReplicaInfo::caughtUp));
+        boolean waits = waitsForGroups(groupView, paused == null ? step : null, now);
         if (paused != null) {
             String text = "paused: " + paused + (step == null ? "" : "; otherwise: " + decision.reason());
             report(text, true, decision.warnings(), "");
+        } else if (waits) {
+            report("the groups of the application get a second voter first", false, decision.warnings(), "");
         } else if (step == null || (keepsLead && hurries && step instanceof Step.HandOver)) {
             report(decision.reason(), false, decision.warnings(), "");
         } else if (!keepsVote
@@ -294,8 +313,28 @@ public final class AutopilotCore {
             // Only this leader may reseat: under the next one, the step may cost a voter.
             String at = step instanceof Step.Reseat ? group.endpoint() : GroupCalls.LEADER;
             group.calls()
-                    .change(at, id -> request(id, step), ANSWER, (done, failure, now) -> stepped(decision, failure));
+                    .change(at, id -> request(id, step), ANSWER, (done, failure, later) -> stepped(decision, failure));
         }
+    }
+
+    /**
+     * A group that has lost its only voter recovers only with the store, so the store must not
+     * outlive this node before the groups do. It does not wait for ever, as the other instances
+     * may never run them.
+     */
+    private boolean waitsForGroups(GroupView view, @Nullable Step step, long now) {
+        boolean grows = step instanceof Step.Reseat reseat
+                && reseat.promote() != 0
+                && view.replicaInfos().stream().filter(ReplicaInfo::voter).count() == 1;
+        if (!grows || hurries || !group.isStore() || !goal.isTransient()) {
+            growsNanos = null;
+            return false;
+        }
+        if (growsNanos == null) {
+            growsNanos = now;
+        }
+        int replicas = node.replicasOfLoneGroup();
+        return replicas > 0 && now - growsNanos < (replicas > 1 ? GROUPS_GROWN : GROUPS_JOINED).toNanos();
     }
 
     private static Request request(long id, Step step) {

@@ -22,6 +22,7 @@ import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
             ReplicaAddress self,
             ActorRef<RaftActor.Command> replica,
             Supplier<List<String>> votersOfStore,
+            IntSupplier replicasOfLoneGroup,
             Consumer<CoordinationEvent.Autopilot> events) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AutopilotActor.class);
@@ -130,6 +132,11 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
     @Override
     public List<String> votersOfStore() {
         return isStore ? List.of() : parts.votersOfStore().get();
+    }
+
+    @Override
+    public int replicasOfLoneGroup() {
+        return parts.replicasOfLoneGroup().getAsInt();
     }
 
     @Override

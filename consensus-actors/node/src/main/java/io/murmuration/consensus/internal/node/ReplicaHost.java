@@ -115,6 +115,9 @@ final class ReplicaHost {
     /** The same with its learners. {@link Decommission} reads them on the client's threads. */
     private volatile List<String> nodesOfStore = List.of();
 
+    /** See {@link AutopilotCore.Node#replicasOfLoneGroup}. It is read on another thread. */
+    private volatile int replicasOfLoneGroup;
+
     private List<String> rivals = List.of();
     private SeenMembers members = SeenMembers.UNKNOWN;
 
@@ -241,6 +244,7 @@ final class ReplicaHost {
                         self(replica),
                         actor,
                         () -> votersOfStore,
+                        () -> replicasOfLoneGroup,
                         event -> self.tell(new AutopilotPublished(event)))),
                 OwnDispatcher.props());
     }
@@ -371,7 +375,14 @@ final class ReplicaHost {
                     node().tell(new ReplicaHostCommand.DecommissionFailed());
                 }
             });
-            groups.parkIdle(request.patience()).thenAccept(idle -> decommission(request, idle));
+            groups.parkIdle(request.patience())
+                    .thenAccept(idle -> decommission(request, idle))
+                    .exceptionally(failure -> {
+                        String why = "node " + node + " cannot hand its groups over: "
+                                + GroupClient.causeOf(failure).getMessage();
+                        request.done().completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, why));
+                        return null;
+                    });
         } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
             BackupCollector.begin(freeze, new BackupCollector.Place(clusterId, node), this, state::get);
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
@@ -564,6 +575,13 @@ final class ReplicaHost {
     }
 
     private void passOn(HostedReplica each, GroupEvent event) {
+        if (event instanceof GroupEvent.Reconfigured) {
+            replicasOfLoneGroup = groupsOfApplications().stream()
+                    .filter(group -> group.isOnlyVoter() || group.configuration.isJoint())
+                    .mapToInt(group -> group.addresses.size())
+                    .max()
+                    .orElse(0);
+        }
         each.autopilot.tell(new AutopilotActor.Published(event));
         if (each.replicated == null) {
             if (backups != null) {
