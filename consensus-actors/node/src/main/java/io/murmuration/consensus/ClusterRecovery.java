@@ -8,8 +8,8 @@ import io.murmuration.consensus.group.GroupReplay;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.node.FormerLogs;
 import io.murmuration.consensus.internal.node.GroupLogs;
-import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,11 +83,12 @@ public final class ClusterRecovery {
      * The sources of a recovery, apart from the node's directory.
      *
      * @param groups the logs of other nodes
-     * @param isClaim whether the node recovers by itself. It then takes the store from its log, and
-     *     skips a damaged log of a group
+     * @param isClaim whether the node recovers by itself. It then takes the store from its log
+     * @param isFatal whether a failure to read this node's log of a group ends the recovery
      */
     @InternalApi
-    public record Sources(@Nullable LatestBackup backup, FormerGroups groups, boolean isClaim) {}
+    public record Sources(
+            @Nullable LatestBackup backup, FormerGroups groups, boolean isClaim, Predicate<RuntimeException> isFatal) {}
 
     private ClusterRecovery(NodeDirectory directory, NewCluster cluster, Sources sources) {
         this.sources = sources;
@@ -110,7 +112,7 @@ public final class ClusterRecovery {
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
         directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
-        Sources none = new Sources(null, new FormerGroups(List.of(), directory.folder()), false);
+        Sources none = new Sources(null, new FormerGroups(List.of(), directory.folder()), false, any -> true);
         return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), none)
                 .recover(GroupReplay::address, QuietTimes.LEAST);
     }
@@ -215,7 +217,7 @@ public final class ClusterRecovery {
     private FormerGroups chooseGroups(Store store, long former) {
         FormerGroups groups = sources.groups();
         for (long each : groups.clusters().isEmpty() ? List.of(former) : groups.clusters()) {
-            logs.offerTo(groups, each, failure -> !(sources.isClaim() && failure instanceof DamagedLogException));
+            new FormerLogs(logs, each).offerTo(groups, sources.isFatal());
         }
         groups.removeIf(log -> GroupLogs.isReplaced(log, store, former));
         LatestBackup backup = sources.backup();

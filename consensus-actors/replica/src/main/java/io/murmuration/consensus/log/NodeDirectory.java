@@ -10,6 +10,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -467,15 +468,44 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /** Passes each group, and the folder of its log, that was set aside with all other files. */
+    /**
+     * Passes each group, and the folder of its log, that was set aside with all other files.
+     *
+     * @throws LogException if a folder cannot be listed, after it has passed those of the others
+     */
     @InternalApi
-    public void forEachLogAside(BiConsumer<String, Disk> action) throws IOException {
+    public void forEachLogAside(BiConsumer<String, Supplier<Disk>> action) {
+        try {
+            listAside(action);
+        } catch (IOException e) {
+            throw new LogException(place() + ": listing the logs that were set aside failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    private void listAside(BiConsumer<String, Supplier<Disk>> action) throws IOException {
+        IOException failure = null;
         for (String each : asides()) {
-            if (place.has(each + "/" + NODE) && place.has(each + "/" + GROUPS)) {
-                for (String group : place.namesIn(each + "/" + GROUPS)) {
-                    action.accept(group, place.folder(each + "/" + GROUPS + "/" + group));
+            String groups = each + "/" + GROUPS;
+            try {
+                List<String> names = place.namesIn(each);
+                if (names.contains(NODE) && (names.contains(GROUPS) || place.has(groups))) {
+                    place.namesIn(groups)
+                            .forEach(group -> action.accept(group, () -> folderAside(groups + "/" + group)));
                 }
+            } catch (IOException e) {
+                failure = e instanceof NotDirectoryException ? failure : e;
             }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private Disk folderAside(String name) {
+        try {
+            return place.folder(name);
+        } catch (IOException e) {
+            throw new LogException(place() + ": opening " + name + " failed: " + FileErrors.text(e), e);
         }
     }
 

@@ -65,7 +65,9 @@ interface NodeStorage {
 
         @Override
         public boolean has(String folder) {
-            return Files.exists(directory.resolve(folder));
+            Path path = directory.resolve(folder);
+            // Both tests fail at a read error, which must not hide the logs or the identity.
+            return folder.contains("/") ? Files.exists(path) : !Files.notExists(path);
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.security.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -92,6 +93,8 @@ public final class RealDisk implements Disk {
                     .filter(name -> !OF_THE_SYSTEM.matcher(name).matches())
                     .sorted()
                     .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 

@@ -548,7 +548,7 @@ class ArbiterTest {
                         new NewCluster(77, directory::successorDisk, LogSettings.DEFAULT),
                         new ReplicaAddress(1, serving.name(), "node-1:1"),
                         QuietTimes.LEAST,
-                        new ClusterRecovery.Sources(null, new FormerGroups(), false));
+                        new ClusterRecovery.Sources(null, new FormerGroups(), false, any -> true));
             }
             Instance late = platform.launch(restored);
             platform.pass(A_WHILE);
@@ -596,7 +596,7 @@ class ArbiterTest {
                         new NewCluster(77, directory::successorDisk, LogSettings.DEFAULT),
                         new ReplicaAddress(1, first.name(), "node-1:1"),
                         QuietTimes.LEAST,
-                        new ClusterRecovery.Sources(null, new FormerGroups(), false));
+                        new ClusterRecovery.Sources(null, new FormerGroups(), false, any -> true));
             }
             Instance empty = platform.launch(1, "").get(0);
             platform.pass(Duration.ofSeconds(20));

@@ -86,8 +86,23 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aReadErrorCostsNoWriteIfItPassesAndDoesNotStopAClaimIfItLasts(long seed) {
-        String settings = "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
-        play(seed, transientInstances() + settings, false, Run::failReads);
+        play(seed, withQuickClaims(), false, Run::failReads);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aGroupGoesOnAtTheOneOfTwoInstancesThatHasTheStore(long seed) {
+        play(seed, withQuickClaims(), false, Run::splitTwo);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aGroupOutlivesTheFirstInstanceAsSoonAsTheStoreDoes(long seed) {
+        play(seed, withQuickClaims(), false, Run::loseFirst);
+    }
+
+    private String withQuickClaims() {
+        return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
 
     private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<Run> script) {
@@ -169,6 +184,46 @@ class GroupsSimulationTest {
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
         }
 
+        /** Both keep the arbiter, and the one without the store is replaced. */
+        void splitTwo() {
+            Instance first = platform.start(1).get(0);
+            run(first);
+            write(first);
+            run(platform.start(1).get(0));
+            platform.pass(UNTIL_GIVEN);
+            long leader = platform.status()
+                    .replicas()
+                    .get(random.nextInt(2))
+                    .address()
+                    .replica();
+            answer(first.coordination.admin().transfer(leader));
+            platform.pass(Duration.ofMillis(3_000 + random.nextInt(1_000)));
+            platform.cutOff(List.of(first), true);
+            platform.pass(UNTIL_GIVEN);
+            platform.running.forEach(this::write);
+            platform.crash(platform.running.stream()
+                    .filter(each -> answer(each.coordination.kv().get("a")) == null)
+                    .toList());
+            assertThat(platform.running).hasSize(1);
+            platform.await("the group answers", () -> reads(platform.running.get(0)));
+            assertThat(acknowledged).isGreaterThan(1);
+        }
+
+        void loseFirst() {
+            Instance first = platform.start(1).get(0);
+            run(first);
+            write(first);
+            List<Instance> next = platform.start(1 + random.nextInt(2));
+            note("start", next);
+            platform.pass(Duration.ofMillis(random.nextInt(3_000)));
+            next.forEach(this::run);
+            platform.await("another one votes", () -> platform.voters().size() > 1);
+            platform.pass(Duration.ofMillis(random.nextInt(300)));
+            platform.crash(List.of(first));
+            platform.pass(UNTIL_GIVEN);
+            platform.await("the group answers", () -> reads(next.get(0)));
+        }
+
         /** The store loses its majority while the disk with the only log of the group fails. */
         void failReads() throws ReflectiveOperationException {
             platform.start(1);
@@ -180,7 +235,9 @@ class GroupsSimulationTest {
             write(spare);
             assertThat(acknowledged).isOne();
             Runnable repair = ReadErrors.in(spare.disk, Memo.REPLICATED.name());
-            platform.crash(voters.subList(0, 2));
+            List<Instance> lost = voters.subList(0, 2 + random.nextInt(2));
+            note("lose", lost);
+            platform.crash(lost);
             boolean isRepaired = random.nextInt(4) > 0;
             if (isRepaired) {
                 // No claim begins within the first 25 s.
@@ -191,7 +248,7 @@ class GroupsSimulationTest {
             }
             platform.pass(Duration.ofSeconds(90));
             settle();
-            assertThat(ArbiterTest.status(voters.get(2)).loss()).isNotEmpty();
+            assertThat(ArbiterTest.status(platform.running.get(0)).loss()).isNotEmpty();
             if (isRepaired) {
                 platform.await("the group answers", () -> reads(spare));
             }

@@ -21,9 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,12 +62,8 @@ public final class FormerGroups {
 
     private final Map<String, Copy> best = new TreeMap<>();
 
-    /** The logs that were offered, each by its place and its identity. */
-    private final Set<String> read = new TreeSet<>();
-
     private final List<Long> clusters;
     private final @Nullable Path folder;
-    private boolean hasUnreadable;
 
     /** Compares the states of all clusters alike, and keeps them in the heap. */
     public FormerGroups() {
@@ -156,30 +150,6 @@ public final class FormerGroups {
                 each.parts().clear();
             }
         }
-    }
-
-    public void noteRead(String log) {
-        read.add(log);
-    }
-
-    public boolean hasRead(String log) {
-        return read.contains(log);
-    }
-
-    /** Returns an empty one, for another try at the logs that were left out. */
-    public FormerGroups forRetry() {
-        FormerGroups rest = new FormerGroups(clusters, folder);
-        rest.read.addAll(read);
-        return rest;
-    }
-
-    /** A log was left out that a repair of its disk may bring back. */
-    public void noteUnreadable() {
-        hasUnreadable = true;
-    }
-
-    public boolean hasUnreadable() {
-        return hasUnreadable;
     }
 
     public void clear() {

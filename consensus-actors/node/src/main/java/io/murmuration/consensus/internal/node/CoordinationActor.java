@@ -26,8 +26,8 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
-import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
@@ -533,7 +533,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId, FormerGroups into) {
+    public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into) {
         return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId, into);
     }
 

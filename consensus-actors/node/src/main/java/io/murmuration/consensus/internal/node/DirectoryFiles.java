@@ -106,7 +106,8 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
                 () -> storage.clustersWithLogs(claim),
                 clusters -> node.recovery.fetchLogs(clusters, fetched -> {
                     isFetched.set(true);
-                    node.aside(() -> storage.build(claim, self, fetched, wallMicros), then, failed);
+                    long nowNanos = node.runtime.nowNanos();
+                    node.aside(() -> storage.build(claim, self, fetched, wallMicros, nowNanos), then, failed);
                 }),
                 failed);
     }

@@ -1,8 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
-import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.KeyRange;
-import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
@@ -13,7 +11,6 @@ import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.Disk;
-import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.InitialSnapshot;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogRefusedException;
@@ -31,14 +28,12 @@ import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -212,7 +207,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
     }
 
     /** The content can be read only while the log is open. */
-    private static FrozenGroup freeze(String group, SegmentedLog log, SnapshotMeta snapshot) {
+    static FrozenGroup freeze(String group, SegmentedLog log, SnapshotMeta snapshot) {
         GroupImage image = new GroupImage(log.snapshots().open(snapshot).chunks());
         Chunks content = image.content(GroupImage.entriesAfter(snapshot.index(), log));
         return new FrozenGroup(group, snapshot.index(), log.term(log.lastIndex()), image.version(), content);
@@ -273,72 +268,6 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         return ParkedGroup.in(store, log.name(), cluster).replaces(log.end());
     }
 
-    /**
-     * Offers the closed logs that this node has of the groups of a cluster, also those that it has
-     * set aside. One that cannot be read costs no other.
-     *
-     * @param isFatal whether to throw a failure. A log that was set aside can be fatal only if it
-     *     is undamaged and known to be of that cluster
-     */
-    public void offerTo(FormerGroups groups, long cluster, Predicate<RuntimeException> isFatal) {
-        if (directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
-            try {
-                for (String group : directory.groups()) {
-                    offer(group, directory.logDisk(group), false, groups, cluster, isFatal);
-                }
-            } catch (LogException e) {
-                leaveOut(directory.place(), e, isFatal.test(e), groups);
-            }
-        }
-        try {
-            directory.forEachLogAside((group, disk) -> offer(group, disk, true, groups, cluster, isFatal));
-        } catch (IOException e) {
-            groups.noteUnreadable();
-            LOG.error("the logs that were set aside cannot be listed: reason={}", FileErrors.text(e));
-        }
-    }
-
-    private void offer(
-            String group,
-            Disk disk,
-            boolean isAside,
-            FormerGroups groups,
-            long cluster,
-            Predicate<RuntimeException> isFatal) {
-        boolean isOfCluster = false;
-        try {
-            if (group.equals(Coordination.STORE) || !hasLog(disk)) {
-                return;
-            }
-            ReplicaIdentity identity = SegmentedLog.identity(disk);
-            String key = disk.place() + " " + identity;
-            isOfCluster = identity.clusterId() == cluster;
-            if (isOfCluster && !groups.hasRead(key)) {
-                try (SegmentedLog log = SegmentedLog.open(disk, identity, settings, new SecureRandom())) {
-                    SnapshotMeta snapshot = log.snapshot();
-                    if (snapshot != null) {
-                        groups.offer(
-                                freeze(group, log, snapshot), cluster, identity.replicaId(), "the log of this node");
-                    }
-                    groups.noteRead(key);
-                }
-            }
-        } catch (RuntimeException e) {
-            boolean isNeeded = !isAside || (isOfCluster && !(e instanceof DamagedLogException));
-            leaveOut(disk.place(), e, isNeeded && isFatal.test(e), groups);
-        }
-    }
-
-    private static void leaveOut(String place, RuntimeException failure, boolean isFatal, FormerGroups groups) {
-        if (isFatal) {
-            throw failure;
-        }
-        if (!(failure instanceof DamagedLogException)) {
-            groups.noteUnreadable();
-        }
-        LOG.error("a log cannot be read for the next cluster: folder={} reason={}", place, failure.getMessage());
-    }
-
     /** Returns the replica whose log of a group this node has; 0 if it has none that works. */
     long replicaOf(String group) {
         try {
@@ -370,7 +299,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         return directory.groups().contains(group) && hasLog(directory.logDisk(group));
     }
 
-    private static boolean hasLog(Disk disk) {
+    static boolean hasLog(Disk disk) {
         try {
             SegmentedLog.identity(disk);
             return true;

@@ -54,6 +54,34 @@ final class TransientStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransientStorage.class);
 
+    /** A claim fails at a read error of this node, until that has had as long as one of others. */
+    private static final class ReadErrors {
+
+        private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
+        /** An error after so long belongs to another outage. */
+        private static final long FORGOTTEN_NANOS = Duration.ofMinutes(10).toNanos();
+
+        private long nowNanos;
+        private @Nullable Long firstNanos;
+
+        void claimAt(long nanos) {
+            firstNanos = nanos - nowNanos > FORGOTTEN_NANOS ? null : firstNanos;
+            nowNanos = nanos;
+        }
+
+        boolean isFatal(RuntimeException failure) {
+            if (failure instanceof DamagedLogException) {
+                return false;
+            }
+            if (firstNanos == null) {
+                firstNanos = nowNanos;
+            }
+            return nowNanos - firstNanos < PATIENCE_NANOS;
+        }
+    }
+
+    private final ReadErrors readErrors = new ReadErrors();
     private final NodeDirectory directory;
     private final LogSettings log;
     private final long mostBytes;
@@ -204,16 +232,20 @@ final class TransientStorage {
      *
      * @param fetched the logs of other nodes
      */
-    Built build(Claim claim, ReplicaAddress self, LogFetch.Result fetched, long wallMicros) throws IOException {
+    Built build(Claim claim, ReplicaAddress self, LogFetch.Result fetched, long wallMicros, long nowNanos)
+            throws IOException {
+        readErrors.claimAt(nowNanos);
         FormerGroups groups = fetched.groups();
         try {
             if (fetched.isReachable()) {
                 leaveStore(claim, self.node());
                 throw new IOException(fetched.lacking());
             }
-            return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
+            Built built = whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros));
+            readErrors.firstNanos = null;
+            return built;
         } catch (LogException | OutOfMemoryError e) {
             groups.clear();
             leaveStore(claim, self.node());
@@ -275,7 +307,8 @@ final class TransientStorage {
     private Built fromReplica(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) {
         GenerationNote before = directory.note();
         LatestBackup backup = groupsOfBackup(claim);
-        ClusterRecovery.Recovered done = recover(claim, self, new ClusterRecovery.Sources(backup, groups, true));
+        ClusterRecovery.Recovered done =
+                recover(claim, self, new ClusterRecovery.Sources(backup, groups, true, readErrors::isFatal));
         GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
         if (kind == GenerationNote.Kind.SEALED) {
             // The replica was sealed after the final backup, which alone says what is current.
@@ -357,7 +390,7 @@ final class TransientStorage {
     /** Also removes the logs that do not count beside this backup. */
     private void addOwnLogs(FormerGroups groups, ClusterRecord former, @Nullable Best backup) {
         for (long cluster : groups.clusters()) {
-            logs().offerTo(groups, cluster, failure -> !(failure instanceof DamagedLogException));
+            new FormerLogs(logs(), cluster).offerTo(groups, readErrors::isFatal);
         }
         if (backup != null) {
             long writer = backup.saved().cluster();

@@ -12,8 +12,8 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.backup.BackupFolder;
-import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.life.LifeSettings;
@@ -110,22 +110,14 @@ final class VoterNode implements NodeProcess {
                 : new BackupFolder(Path.of(wanted.dir()), cluster, wanted.keep()).latest();
     }
 
-    CompletionStage<FormerGroups> pauseAndReadGroups(long cluster, FormerGroups groups) {
+    CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into) {
         if (hosts != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
             hosts.groups.pause();
         }
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         awaitPause(closed);
         return closed.thenApplyAsync(
-                now -> directory.whileOpen(() -> {
-                    try {
-                        logs.offerTo(groups, cluster, failure -> false);
-                    } catch (OutOfMemoryError e) {
-                        groups.clear();
-                        throw e;
-                    }
-                    return groups;
-                }),
+                now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)),
                 node.getContext().getSystem().dispatchers().lookup(Aside.WORK));
     }
 

@@ -15,10 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +75,8 @@ public final class LogFetch {
     /** Why a log cannot be copied although its node answers; empty if nothing is in the way. */
     private String obstacle = "";
 
-    /** The offers that lack a log. A failing disk gets as much time as a silent node. */
-    private final Set<Source> unreadable = new LinkedHashSet<>();
+    /** Why offers lack a log. A failing disk gets as much time as a silent node. */
+    private final Map<Source, String> unreadable = new LinkedHashMap<>();
 
     /** Since when nothing else is left to copy; null before that. */
     private @Nullable Long retriedNanos;
@@ -132,8 +132,12 @@ public final class LogFetch {
 
     private void addRows(DiscoveredNode node, long cluster, ByteBuffer in) {
         long offer = in.getLong();
-        if (in.get() != 0) {
-            unreadable.add(new Source(node, cluster));
+        byte[] why = new byte[in.getInt()];
+        in.get(why);
+        if (why.length > 0) {
+            unreadable.put(
+                    new Source(node, cluster),
+                    node.name() + " cannot read the log of a group: " + new String(why, StandardCharsets.UTF_8));
         } else {
             unreadable.remove(new Source(node, cluster));
         }
@@ -172,18 +176,17 @@ public final class LogFetch {
     }
 
     private void finishOrRetry() {
-        List<String> failing =
-                unreadable.stream().map(each -> each.node().name()).distinct().toList();
+        List<String> failing = unreadable.values().stream().distinct().toList();
         if (!failing.isEmpty()) {
             if (retriedNanos == null) {
                 retriedNanos = replicas.nowNanos();
-                LOG.warn("the next cluster waits for disks that fail to read the logs of groups: nodes={}", failing);
+                LOG.warn("the next cluster waits for unreadable logs: reasons={}", failing);
             }
             if (replicas.nowNanos() - retriedNanos < SILENT_NANOS) {
                 replicas.after(RETRY, this::retry);
                 return;
             }
-            LOG.error("the logs of groups are still unreadable, and may have newer writes: nodes={}", failing);
+            LOG.error("the logs of groups are still unreadable, and may have newer writes: reasons={}", failing);
         }
         String lacking = interrupted.stream()
                 .map(Row::copy)
@@ -193,13 +196,12 @@ public final class LogFetch {
                 .orElse(
                         failing.isEmpty()
                                 ? ""
-                                : failing.get(0)
-                                        + " cannot read the files of a group, and logs why (stop it to recover without them)");
+                                : failing.get(0) + " (to give that log up, move its folder out of the data directory)");
         then.accept(new Result(groups, lacking, false));
     }
 
     private void retry() {
-        for (Source each : List.copyOf(unreadable)) {
+        for (Source each : List.copyOf(unreadable.keySet())) {
             awaited.add(each.node().name());
             askForOffer(each.node(), each.cluster(), ANSWER, replicas.nowNanos());
         }

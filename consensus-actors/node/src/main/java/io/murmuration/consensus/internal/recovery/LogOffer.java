@@ -4,15 +4,13 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
+import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.consensus.log.NodeDirectory;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   request   CopyState for the store: the cluster and 0, or the id of the offer and a part from 1
- *   answer    for 0: empty while the logs are read, and then 8 id, 1 whether a log
- *             is unreadable, and a row for each group
+ *   answer    for 0: empty while the logs are read, and then 8 id, 4 length,
+ *             why a log is unreadable, and a row for each log
  *   row       1 length, name   8 index   8 term   8 version   8 replica   8 last index   4 parts
  * </pre>
  */
@@ -46,56 +44,53 @@ final class LogOffer {
     /** The other node may first wait for a slow one, or copy from it. */
     private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** The logs of one cluster. It only grows, as several nodes may copy from it at once. */
+    /** After this time, the logs that are read no longer wait for the others. */
+    private static final long READ_NANOS = Duration.ofSeconds(90).toNanos();
+
+    /** The logs of one cluster. Several nodes may copy them at once. */
     private final class Offer {
 
         private final long id = ++lastId;
         private final long cluster;
-        private final List<Copy> copies = new ArrayList<>();
-        private CompletableFuture<FormerGroups> reading;
+        private final ReadLogs logs = new ReadLogs();
 
-        /** Whether the result of that reading is among the copies. */
-        private boolean isListed;
+        /** Null if the next request tries the disk. */
+        private @Nullable CompletableFuture<String> reading;
+
+        private long beganNanos;
 
         Offer(long cluster) {
             this.cluster = cluster;
-            NodeDirectory directory = node.openDirectory();
-            FormerGroups groups = new FormerGroups(List.of(), directory == null ? null : directory.folder());
-            reading = node.pauseAndReadGroups(cluster, groups).toCompletableFuture();
         }
 
-        /** Returns the answer for 0. Each request after an incomplete one tries the disk again. */
+        /** Returns the answer for 0. */
         byte[] list() {
-            if (isListed && reading.join().hasUnreadable()) {
-                reading = node.pauseAndReadGroups(cluster, reading.join().forRetry())
-                        .toCompletableFuture();
-                isListed = false;
+            if (reading == null) {
+                beganNanos = askedNanos;
+                reading = node.pauseAndReadGroups(cluster, logs).toCompletableFuture();
             }
             if (!reading.isDone()) {
-                return new byte[0];
+                return askedNanos - beganNanos < READ_NANOS
+                        ? new byte[0]
+                        : rows(id, logs.all(), "a read has not ended");
             }
-            if (!isListed) {
-                copies.addAll(reading.join().all());
-                isListed = true;
+            String unreadable = reading.join();
+            if (!unreadable.isEmpty()) {
+                reading = null;
             }
-            return rows(id, copies, reading.join().hasUnreadable());
+            return rows(id, logs.all(), unreadable);
         }
 
         /** Returns the parts of the copies, from 1; null beyond them. */
         byte @Nullable [] part(long number) {
             long rest = number - 1;
-            for (Copy each : copies) {
+            for (Copy each : logs.all()) {
                 if (rest >= 0 && rest < each.parts().size()) {
                     return each.parts().get((int) rest);
                 }
                 rest -= each.parts().size();
             }
             return null;
-        }
-
-        void clear() {
-            copies.forEach(each -> each.parts().clear());
-            reading.minimalCompletionStage().thenAccept(FormerGroups::clear);
         }
     }
 
@@ -141,7 +136,7 @@ final class LogOffer {
     }
 
     private void dropOffers() {
-        offers.values().forEach(Offer::clear);
+        offers.values().forEach(each -> each.logs.clear());
         offers.clear();
     }
 
@@ -196,14 +191,17 @@ final class LogOffer {
         }
     }
 
-    private static byte[] rows(long id, List<Copy> copies, boolean hasUnreadable) {
+    private static byte[] rows(long id, List<Copy> copies, String unreadable) {
+        byte[] why = unreadable.getBytes(StandardCharsets.UTF_8);
         ByteBuffer rows = ByteBuffer.allocate(Long.BYTES
-                        + 1
+                        + Integer.BYTES
+                        + why.length
                         + copies.stream()
                                 .mapToInt(each -> ROW_BYTES + each.name().length())
                                 .sum())
                 .putLong(id)
-                .put((byte) (hasUnreadable ? 1 : 0));
+                .putInt(why.length)
+                .put(why);
         for (Copy each : copies) {
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))

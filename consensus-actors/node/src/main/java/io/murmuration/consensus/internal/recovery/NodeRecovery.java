@@ -16,6 +16,7 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
@@ -84,8 +85,11 @@ public final class NodeRecovery {
 
         LogSettings logSettings();
 
-        /** Stops the groups of applications in that cluster, and reads the node's logs of them. */
-        CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId, FormerGroups into);
+        /**
+         * Stops the groups of applications in that cluster, and reads the node's logs of them.
+         * Completes with the reason why one is unreadable; empty if none is.
+         */
+        CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into);
 
         void resumeGroups();
 
@@ -548,7 +552,8 @@ public final class NodeRecovery {
                     throw new IOException(fetched.lacking());
                 }
                 LatestBackup backup = latest.call().orElse(null);
-                ClusterRecovery.Sources sources = new ClusterRecovery.Sources(backup, fetched.groups(), false);
+                ClusterRecovery.Sources sources =
+                        new ClusterRecovery.Sources(backup, fetched.groups(), false, any -> true);
                 ClusterRecovery.Continued done = ClusterRecovery.recover(
                         directory, created, new ReplicaAddress(1, name, endpoint), quiet, sources);
                 String taken = backup == null || done.ofBackup().isEmpty()
@@ -564,7 +569,9 @@ public final class NodeRecovery {
                 LOG.error("recovery failed: reason={}", e.getMessage());
                 node.execute(() -> {
                     notFounded = " could not recover its log: " + e.getMessage()
-                            + ". Repair that, or stop this node and repeat the command";
+                            + (fetched.lacking().isEmpty() || fetched.isReachable()
+                                    ? ". Repair that, or stop this node and repeat the command"
+                                    : ". Repair that, and repeat the command");
                     if (directory.isHalfReplaced()) {
                         giveUp(e.getMessage() + ". Check the disk, and start this node again");
                     } else {
@@ -583,13 +590,13 @@ public final class NodeRecovery {
         try {
             directory.forEachLogAside((group, disk) -> {
                 long former = group.equals(Coordination.STORE)
-                        ? SegmentedLog.identity(disk).clusterId()
+                        ? SegmentedLog.identity(disk.get()).clusterId()
                         : cluster;
                 if (!all.contains(former) && ClusterIdLineage.continues(cluster, former)) {
                     all.add(1, former);
                 }
             });
-        } catch (IOException | LogException e) {
+        } catch (LogException e) {
             LOG.warn("the logs of earlier clusters may be left out: reason={}", e.getMessage());
         }
         return all.stream().limit(3).toList();

@@ -13,6 +13,7 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.life.GoneVoters;
 import io.murmuration.consensus.log.LogSettings;
@@ -50,7 +51,8 @@ class NodeRecoveryTest {
     private final List<Response> answers = new ArrayList<>();
     private final NodeRecovery recovery = new NodeRecovery(SYSTEM, command -> {}, new Answering());
 
-    private FormerGroups groups = new FormerGroups();
+    private final List<FormerGroups.Copy> readable = new ArrayList<>();
+    private String unreadable = "";
 
     @BeforeEach
     void join() {
@@ -93,21 +95,20 @@ class NodeRecoveryTest {
 
     @Test
     void anOfferReportsAnUnreadableLogUntilItIsRepaired() {
-        Request rows = new Request.CopyState(1, CLUSTER, 0);
-        groups.noteUnreadable();
-        assertThat(((Response.Done) ask(rows)).body()[Long.BYTES]).isOne();
+        unreadable = "a read error";
+        assertThat(copy(CLUSTER, 0)).asString().endsWith(unreadable);
 
-        groups = new FormerGroups();
+        unreadable = "";
 
-        assertThat(((Response.Done) ask(rows)).body()[Long.BYTES]).isZero();
+        assertThat(ByteBuffer.wrap(copy(CLUSTER, 0)).getInt(Long.BYTES)).isZero();
     }
 
     @Test
     void aCopyGoesOnWhileAnotherNodeAsksForAnUnreadableLog() {
         offer("second", 2);
-        groups.noteUnreadable();
+        unreadable = "a read error";
         long offer = ByteBuffer.wrap(copy(CLUSTER, 0)).getLong();
-        groups = new FormerGroups();
+        unreadable = "";
         offer("first", 1);
 
         copy(CLUSTER, 0);
@@ -119,9 +120,9 @@ class NodeRecoveryTest {
     @Test
     void aNodeFreesItsCopiesInTheNextCluster() {
         Spool early = offer("early", 1);
-        groups.noteUnreadable();
+        unreadable = "a read error";
         copy(CLUSTER, 0);
-        groups = new FormerGroups();
+        unreadable = "";
         Spool late = offer("late", 2);
         copy(CLUSTER, 0);
 
@@ -132,10 +133,10 @@ class NodeRecoveryTest {
     }
 
     private Spool offer(String group, int content) {
-        Spool parts = groups.newSpool();
+        Spool parts = new Spool(null);
         parts.add(new byte[] {(byte) content});
         Parking.Log end = new Parking.Log(2, 1, 1, List.of());
-        groups.offer(new FormerGroups.Copy(CLUSTER, new Backup.Group(group, 1, 1, 0), end, parts, "a test"));
+        readable.add(new FormerGroups.Copy(CLUSTER, new Backup.Group(group, 1, 1, 0), end, parts, "a test"));
         return parts;
     }
 
@@ -162,8 +163,10 @@ class NodeRecoveryTest {
         }
 
         @Override
-        public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId, FormerGroups into) {
-            return CompletableFuture.completedStage(groups);
+        public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into) {
+            readable.forEach(each -> into.add(each.name(), each));
+            readable.clear();
+            return CompletableFuture.completedStage(unreadable);
         }
 
         @Override

@@ -1,0 +1,92 @@
+package io.murmuration.consensus.internal.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.FormerGroups;
+import io.murmuration.consensus.internal.backup.ReadLogs;
+import io.murmuration.consensus.log.LogSettings;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.log.ReplicaIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("real-time")
+class FormerLogsTest {
+
+    private static final long CLUSTER = 7;
+
+    private final ReadLogs read = new ReadLogs();
+
+    private static FormerLogs withThreeGroups(NodeDirectory directory) {
+        GroupLogs logs = new GroupLogs(directory, LogSettings.DEFAULT);
+        for (String group : List.of("a", "b", "c")) {
+            logs.found(
+                            group,
+                            new ReplicaIdentity(CLUSTER, 1),
+                            new long[] {1},
+                            List.of(new ReplicaAddress(1, "n1", "127.0.0.1:1")))
+                    .close();
+        }
+        directory.found(CLUSTER, 1);
+        return new FormerLogs(logs, CLUSTER);
+    }
+
+    private String names() {
+        return String.join("", read.all().stream().map(FormerGroups.Copy::name).toList());
+    }
+
+    /** A link to itself fails each call, as a bad sector does. */
+    @ParameterizedTest
+    @CsvSource({
+        "groups, '', abc", "groups/b, ac, acb", "groups/b/identity, ac, acb",
+        "aside-1, '', abc", "aside-1/groups, '', abc", "aside-1/groups/b, ac, acb"
+    })
+    void anErrorIsReportedAndCostsNoOtherLog(String name, String before, String after, @TempDir Path folder)
+            throws IOException {
+        try (NodeDirectory directory = NodeDirectory.open(folder.resolve("data"))) {
+            FormerLogs logs = withThreeGroups(directory);
+            if (name.startsWith("aside")) {
+                directory.setAside("a test");
+            }
+            Path failing = folder.resolve("data").resolve(name);
+            Path kept = Files.move(failing, folder.resolve("kept"));
+            Files.createSymbolicLink(failing, failing);
+
+            assertThat(logs.addTo(read)).contains(name);
+            assertThat(names()).isEqualTo(before);
+
+            Files.delete(failing);
+            Files.move(kept, failing);
+
+            assertThat(logs.addTo(read)).isEmpty();
+            assertThat(names()).isEqualTo(after);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aReadThatHangsHoldsUpNoOtherLog() {
+        try (NodeDirectory directory = NodeDirectory.inMemory("n1")) {
+            FormerLogs logs = withThreeGroups(directory);
+            CompletableFuture<String> all;
+            synchronized (directory.logDisk("b")) {
+                all = CompletableFuture.supplyAsync(() -> logs.addTo(read));
+                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().equals("ac"));
+            }
+
+            assertThat(all.join()).isEmpty();
+            assertThat(names()).isEqualTo("acb");
+        }
+    }
+}
