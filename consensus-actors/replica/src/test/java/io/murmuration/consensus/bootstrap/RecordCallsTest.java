@@ -160,12 +160,12 @@ class RecordCallsTest {
         Survival survival = new Survival(calls, effects);
         List<ReplicaFacts> sealed = List.of(new ReplicaFacts(
                 "store", 0xb, 7, 6, 9, 9, 9, false, false, true, true, List.of(), 16, QuietTimes.NONE));
-        survival.look(record(), sealed, 0);
+        survival.look(record(), sealed, null, 0);
         read(2, "v1", 2);
 
-        survival.look(record(), sealed, 2 * SECOND);
+        survival.look(record(), sealed, null, 2 * SECOND);
         calls.swapped("v2", 2 * SECOND);
-        survival.look(record(), sealed, 2 * SECOND);
+        survival.look(record(), sealed, null, 2 * SECOND);
 
         assertThat(done).containsExactly("read", "swap", "takeOver");
     }
