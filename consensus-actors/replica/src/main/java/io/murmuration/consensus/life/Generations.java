@@ -341,6 +341,12 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     @Override
+    public String whyNotClaim(boolean runsStore) {
+        boolean hasIdleLog = !runsStore && files.cluster() != 0;
+        return life.failure().isEmpty() && hasIdleLog ? "this node waits for its own replica to start" : life.failure();
+    }
+
+    @Override
     public void build(Claim claim) {
         life.leaveCluster(() -> files.build(
                 claim,

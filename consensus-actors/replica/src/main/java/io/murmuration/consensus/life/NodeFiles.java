@@ -43,8 +43,8 @@ public interface NodeFiles {
     /** Returns whether the files were replaced in part, which only a new process repairs. */
     boolean isHalfReplaced();
 
-    /** Returns whether an error came from a lack of space. */
-    boolean isFull(Exception error);
+    /** Returns whether an error is a lack of space or a failed read, which may end. */
+    boolean mayPass(Exception error);
 
     /** Stores an acceptance; that of a transient node takes the place of an earlier one. */
     void accept(Acceptance acceptance);

@@ -52,7 +52,7 @@ public final class NodeLife {
         STOP
     }
 
-    /** A node that lacks disk space begins again after this time. */
+    /** A node whose disk is full or fails to read begins again after this time. */
     public static final Duration SPACE_PAUSE = Duration.ofSeconds(5);
 
     /** How the reason of a failure usually begins. */
@@ -539,9 +539,9 @@ public final class NodeLife {
         }
     }
 
-    /** Takes no more part. A node that lacks disk space begins again later, as after a start. */
+    /** Takes no more part. After a full disk or a read error, the node begins again later. */
     public void fail(String what, Exception error) {
-        if (failure.isEmpty() && files.isFull(error)) {
+        if (failure.isEmpty() && files.mayPass(error)) {
             process.after(SPACE_PAUSE, this::beginAgain);
         }
         failure = what + error.getMessage();
@@ -640,6 +640,11 @@ public final class NodeLife {
     /** Returns whether the node has no part in the store any more. */
     boolean isOut() {
         return stage == Stage.OUT;
+    }
+
+    /** Returns why the node takes no part; empty unless it has failed. */
+    String failure() {
+        return failure;
     }
 
     boolean stays() {

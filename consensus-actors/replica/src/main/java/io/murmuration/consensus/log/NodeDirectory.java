@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -347,8 +348,11 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             return place.folder(GROUPS + "/" + group);
         } catch (IOException e) {
-            throw new LogException(
-                    place() + ": creating the directory of group " + group + " failed: " + e.getMessage(), e);
+            throw refused(
+                    place(),
+                    Reason.UNREADABLE,
+                    "creating the directory of group " + group + " failed: " + e.getMessage(),
+                    e);
         }
     }
 
@@ -357,7 +361,7 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             return place.has(GROUPS) ? place.namesIn(GROUPS) : List.of();
         } catch (IOException e) {
-            throw new LogException(place() + ": listing the groups failed: " + e.getMessage(), e);
+            throw refused(place(), Reason.UNREADABLE, "listing the groups failed: " + e.getMessage(), e);
         }
     }
 
@@ -461,8 +465,12 @@ public final class NodeDirectory implements AutoCloseable {
      */
     @InternalApi
     public synchronized void deleteOldAside() throws IOException {
-        List<String> whole =
-                asides().stream().filter(each -> place.has(each + "/" + NODE)).toList();
+        List<String> whole = new ArrayList<>();
+        for (String each : asides()) {
+            if (place.has(each + "/" + NODE)) {
+                whole.add(each);
+            }
+        }
         for (String each : whole.subList(0, Math.max(0, whole.size() - 2))) {
             place.delete(each);
         }
@@ -523,7 +531,7 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             return place.has(NODE) && place.folder(NODE).list().contains(had(group, replica));
         } catch (IOException e) {
-            throw new LogException(place() + ": listing the files failed: " + FileErrors.text(e), e);
+            throw refused(place(), Reason.UNREADABLE, "listing the files failed: " + FileErrors.text(e), e);
         }
     }
 
@@ -534,10 +542,14 @@ public final class NodeDirectory implements AutoCloseable {
     /** Returns whether a log of this group was set aside while the node kept its identity. */
     public boolean hasSetAside(String group) {
         try {
-            return asides().stream()
-                    .anyMatch(each -> place.has(each + "/" + GROUPS + "/" + group) && !place.has(each + "/" + NODE));
+            for (String each : asides()) {
+                if (place.has(each + "/" + GROUPS + "/" + group) && !place.has(each + "/" + NODE)) {
+                    return true;
+                }
+            }
+            return false;
         } catch (IOException e) {
-            throw new LogException(place() + ": listing the folders failed: " + FileErrors.text(e), e);
+            throw refused(place(), Reason.UNREADABLE, "listing the folders failed: " + FileErrors.text(e), e);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.murmuration.consensus.log;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,7 @@ interface NodeStorage {
     /** Returns a folder, such as {@code groups/store}; creates it durably if it is missing. */
     Disk folder(String name) throws IOException;
 
-    boolean has(String folder);
+    boolean has(String folder) throws IOException;
 
     /** Returns the names of the folders in the top folder, and possibly of its files. */
     List<String> names() throws IOException;
@@ -64,10 +67,21 @@ interface NodeStorage {
         }
 
         @Override
-        public boolean has(String folder) {
-            Path path = directory.resolve(folder);
-            // Both tests fail at a read error, which must not hide the logs or the identity.
-            return folder.contains("/") ? Files.exists(path) : !Files.notExists(path);
+        public boolean has(String folder) throws IOException {
+            try {
+                // Files.exists would take a read error for a missing folder.
+                Files.readAttributes(directory.resolve(folder), BasicFileAttributes.class);
+                return true;
+            } catch (NoSuchFileException e) {
+                return false;
+            } catch (IOException e) {
+                // An operator may have packed an old folder into a file, or taken it over.
+                Path outer = directory.resolve(folder.split("/", 2)[0]);
+                if (folder.contains("/") && (e instanceof AccessDeniedException || Files.isRegularFile(outer))) {
+                    return false;
+                }
+                throw e;
+            }
         }
 
         @Override

@@ -101,6 +101,12 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims(), false, Run::loseFirst);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimantThatCannotReadItsLogsKeepsThemThroughTwoOutages(long seed) {
+        play(seed, withQuickClaims(), false, Run::failClaims);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -222,6 +228,36 @@ class GroupsSimulationTest {
             platform.crash(List.of(first));
             platform.pass(UNTIL_GIVEN);
             platform.await("the group answers", () -> reads(next.get(0)));
+        }
+
+        /** The voters return from the first outage, and not from the second. */
+        void failClaims() throws ReflectiveOperationException {
+            platform.start(1);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            List<Instance> others = new ArrayList<>(platform.running);
+            Instance survivor = others.remove(random.nextInt(3));
+            run(survivor);
+            write(survivor);
+            platform.pass(UNTIL_GIVEN);
+            platform.await(survivor.coordination.kv().put("kept", "1"));
+            String log = random.nextBoolean() ? "store" : Memo.REPLICATED.name();
+            story.add("fail reads of " + log);
+            for (int outage = 0; outage < 2; outage++) {
+                platform.pass(UNTIL_GIVEN);
+                Runnable repair = ReadErrors.in(survivor.disk, log);
+                platform.crash(others);
+                platform.pass(Duration.ofSeconds(35 + random.nextInt(10)));
+                others = outage > 0
+                        ? List.of()
+                        : others.stream().map(platform::restart).toList();
+                platform.pass(Duration.ofSeconds(10));
+                repair.run();
+                settle();
+                assertThat(platform.await(survivor.coordination.kv().get("kept")))
+                        .isPresent();
+                platform.await("the group answers", () -> reads(survivor));
+            }
         }
 
         /** The store loses its majority while the disk with the only log of the group fails. */

@@ -73,7 +73,7 @@ final class PodFiles implements NodeFiles {
     }
 
     @Override
-    public boolean isFull(Exception error) {
+    public boolean mayPass(Exception error) {
         return false;
     }
 

@@ -81,7 +81,7 @@ final class ApplicationGroups {
     /** The groups whose log another thread uses. */
     private final Set<String> open = new TreeSet<>();
 
-    /** The groups whose log was set aside, and whose next replica has had no leader yet. */
+    /** The groups whose log was set aside or unreadable, and that have had no leader since. */
     private final Set<String> rejoining = new TreeSet<>();
 
     /** By the ids of the logs of an earlier process: whether another node has called for one. */
@@ -244,7 +244,9 @@ final class ApplicationGroups {
         ReplicaAddress self = host.self(host.replicaId());
         return withLog(name, () -> open(replicated, founding, parking, cluster, self))
                 .handle((opened, failure) -> {
-                    if (opened == null && host.isRunning()) {
+                    if (opened == null && host.isRunning() && GroupLogs.isReadError(GroupClient.causeOf(failure))) {
+                        awaitDisk(replicated, GroupClient.causeOf(failure));
+                    } else if (opened == null && host.isRunning()) {
                         host.news.publish(new CoordinationEvent.Stopped("group '" + name
                                 + "' cannot run on this node: "
                                 + GroupClient.causeOf(failure).getMessage()));
@@ -253,6 +255,13 @@ final class ApplicationGroups {
                     }
                     return opened != null;
                 });
+    }
+
+    private void awaitDisk(Replicated<?, ?> replicated, Throwable cause) {
+        if (rejoining.add(replicated.name())) {
+            host.news.groupWaits("group '" + replicated.name() + "' waits for its disk: " + cause.getMessage());
+        }
+        retryLater(replicated, cause);
     }
 
     /**

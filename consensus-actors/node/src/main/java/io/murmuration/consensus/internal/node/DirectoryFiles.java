@@ -53,8 +53,8 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
     }
 
     @Override
-    public boolean isFull(Exception error) {
-        return FileErrors.isFull(error);
+    public boolean mayPass(Exception error) {
+        return FileErrors.isFull(error) || GroupLogs.isReadError(error);
     }
 
     @Override

@@ -14,10 +14,7 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -26,15 +23,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the closed logs that a node has of the groups of a cluster, also those that it has set
  * aside. One that cannot be read costs no other. All methods block.
+ *
+ * @param patienceSeconds after which a disk that answers no call has failed
  */
-public record FormerLogs(GroupLogs logs, long cluster) {
+public record FormerLogs(GroupLogs logs, long cluster, int patienceSeconds) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
-    /** A read that takes longer may hang, so the next one begins beside it. */
-    private static final int ALONE_SECONDS = 5;
-
-    private static final int MOST_READS = 4;
+    public FormerLogs(GroupLogs logs, long cluster) {
+        this(logs, cluster, 30);
+    }
 
     /** A log, or a folder that may have some and cannot be listed. Opening that one throws. */
     private record Found(String group, boolean isAside, Supplier<Disk> disk) {}
@@ -47,7 +45,7 @@ public record FormerLogs(GroupLogs logs, long cluster) {
     public void offerTo(FormerGroups groups, Predicate<RuntimeException> isFatal) {
         for (Found each : find()) {
             try {
-                read(each, any -> false, (key, copy) -> groups.offer(copy));
+                read(each, any -> false).values().forEach(groups::offer);
             } catch (RuntimeException e) {
                 if (!(each.isAside() && e instanceof DamagedLogException) && isFatal.test(e)) {
                     throw e;
@@ -59,40 +57,16 @@ public record FormerLogs(GroupLogs logs, long cluster) {
 
     /** Adds those that are missing. Returns a failure that a repair may end; empty if none. */
     String addTo(ReadLogs read) {
-        Semaphore threads = new Semaphore(MOST_READS);
-        List<CompletableFuture<String>> all = new ArrayList<>();
+        String unreadable = "";
         for (Found each : find()) {
-            threads.acquireUninterruptibly();
-            CompletableFuture<String> one = CompletableFuture.supplyAsync(() -> add(each, read), FormerLogs::start);
-            all.add(one);
-            one.whenComplete((problem, failure) -> threads.release())
-                    .exceptionally(thrownBelow -> "")
-                    .completeOnTimeout("", ALONE_SECONDS, TimeUnit.SECONDS)
-                    .join();
+            try {
+                read(each, read::has).forEach(read::add);
+            } catch (RuntimeException e) {
+                log(e);
+                unreadable = e instanceof DamagedLogException ? unreadable : String.valueOf(e.getMessage());
+            }
         }
-        CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)).join();
-        return all.stream()
-                .map(CompletableFuture::join)
-                .filter(each -> !each.isEmpty())
-                .findFirst()
-                .orElse("");
-    }
-
-    /** A read that hangs would take one of the few threads of a dispatcher. */
-    private static void start(Runnable work) {
-        Thread thread = new Thread(work, "murmuration-log-reader");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private String add(Found found, ReadLogs read) {
-        try {
-            read(found, read::has, read::add);
-            return "";
-        } catch (RuntimeException e) {
-            log(e);
-            return e instanceof DamagedLogException ? "" : String.valueOf(e.getMessage());
-        }
+        return unreadable;
     }
 
     private static void log(RuntimeException failure) {
@@ -124,27 +98,33 @@ public record FormerLogs(GroupLogs logs, long cluster) {
         });
     }
 
-    private void read(Found found, Predicate<String> isRead, BiConsumer<String, FormerGroups.Copy> then) {
-        Disk disk = found.disk().get();
+    /** Returns the copy under a key of its log, or nothing. */
+    private Map<String, FormerGroups.Copy> read(Found found, Predicate<String> isRead) {
+        return new WatchedRead("group " + found.group(), patienceSeconds)
+                .await(
+                        found.disk(),
+                        disk -> read(found.group(), disk, isRead),
+                        late -> late.values().forEach(each -> each.parts().clear()));
+    }
+
+    private Map<String, FormerGroups.Copy> read(String group, Disk disk, Predicate<String> isRead) {
         if (!GroupLogs.hasLog(disk)) {
-            return;
+            return Map.of();
         }
         ReplicaIdentity identity = SegmentedLog.identity(disk);
         String key = disk.place() + " " + identity;
         if (identity.clusterId() != cluster || isRead.test(key)) {
-            return;
+            return Map.of();
         }
         try (SegmentedLog log = SegmentedLog.open(disk, identity, logs.settings(), new SecureRandom())) {
             SnapshotMeta snapshot = log.snapshot();
             if (snapshot != null) {
                 FormerGroups one = new FormerGroups(List.of(), logs.directory().folder());
                 one.offer(
-                        GroupLogs.freeze(found.group(), log, snapshot),
-                        cluster,
-                        identity.replicaId(),
-                        "the log of this node");
-                then.accept(key, one.all().get(0));
+                        GroupLogs.freeze(group, log, snapshot), cluster, identity.replicaId(), "the log of this node");
+                return Map.of(key, one.all().get(0));
             }
+            return Map.of();
         }
     }
 }

@@ -299,6 +299,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         return directory.groups().contains(group) && hasLog(directory.logDisk(group));
     }
 
+    /** Returns whether a failure has changed nothing, and may end with a repair of the disk. */
+    static boolean isReadError(Throwable failure) {
+        return failure instanceof LogRefusedException refused
+                && refused.reason() == LogRefusedException.Reason.UNREADABLE;
+    }
+
     static boolean hasLog(Disk disk) {
         try {
             SegmentedLog.identity(disk);

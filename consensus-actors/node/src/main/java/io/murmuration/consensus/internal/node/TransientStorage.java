@@ -59,14 +59,15 @@ final class TransientStorage {
 
         private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
-        /** An error after so long belongs to another outage. */
-        private static final long FORGOTTEN_NANOS = Duration.ofMinutes(10).toNanos();
+        /** Any renewal of the record ends an outage. */
+        private String recordVersion = "";
 
         private long nowNanos;
         private @Nullable Long firstNanos;
 
-        void claimAt(long nanos) {
-            firstNanos = nanos - nowNanos > FORGOTTEN_NANOS ? null : firstNanos;
+        void claimAt(String version, long nanos) {
+            firstNanos = version.equals(recordVersion) ? firstNanos : null;
+            recordVersion = version;
             nowNanos = nanos;
         }
 
@@ -234,18 +235,17 @@ final class TransientStorage {
      */
     Built build(Claim claim, ReplicaAddress self, LogFetch.Result fetched, long wallMicros, long nowNanos)
             throws IOException {
-        readErrors.claimAt(nowNanos);
+        readErrors.claimAt(claim.note().version(), nowNanos);
         FormerGroups groups = fetched.groups();
         try {
             if (fetched.isReachable()) {
                 leaveStore(claim, self.node());
                 throw new IOException(fetched.lacking());
             }
-            Built built = whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
+            return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros));
-            readErrors.firstNanos = null;
-            return built;
+
         } catch (LogException | OutOfMemoryError e) {
             groups.clear();
             leaveStore(claim, self.node());

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.backup.FormerGroups;
@@ -11,17 +12,13 @@ import io.murmuration.consensus.log.ReplicaIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("real-time")
 class FormerLogsTest {
 
     private static final long CLUSTER = 7;
@@ -75,17 +72,33 @@ class FormerLogsTest {
     }
 
     @Test
+    void anErrorInTheSwapOfTheFilesIsNotTakenForAMissingFolder(@TempDir Path folder) throws IOException {
+        try (NodeDirectory directory = NodeDirectory.open(folder.resolve("data"))) {
+            withThreeGroups(directory);
+            directory.successorDisk("a").close();
+            Path failing = folder.resolve("data/aside-1/next/groups");
+            Files.move(failing, folder.resolve("kept"));
+            Files.createSymbolicLink(failing, failing);
+
+            assertThatThrownBy(() -> directory.replace(CLUSTER + 1, 1)).hasMessageContaining("next/groups");
+            assertThat(directory.isHalfReplaced()).isTrue();
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aReadThatHangsHoldsUpNoOtherLog() {
         try (NodeDirectory directory = NodeDirectory.inMemory("n1")) {
             FormerLogs logs = withThreeGroups(directory);
-            CompletableFuture<String> all;
+            FormerLogs impatient = new FormerLogs(logs.logs(), CLUSTER, 3);
+            FormerGroups own = new FormerGroups();
             synchronized (directory.logDisk("b")) {
-                all = CompletableFuture.supplyAsync(() -> logs.addTo(read));
-                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> names().equals("ac"));
+                assertThat(impatient.addTo(read)).contains("groups/b: the disk has not answered");
+                impatient.offerTo(own, any -> false);
             }
 
-            assertThat(all.join()).isEmpty();
+            assertThat(own.all()).extracting(FormerGroups.Copy::name).containsExactly("a", "c");
+            assertThat(logs.addTo(read)).isEmpty();
             assertThat(names()).isEqualTo("acb");
         }
     }
