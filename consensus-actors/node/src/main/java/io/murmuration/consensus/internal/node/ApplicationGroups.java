@@ -9,6 +9,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.autopilot.AutopilotCore;
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -96,6 +97,7 @@ final class ApplicationGroups {
     /** Whether another node copies the logs, to build the next cluster. */
     private boolean isPaused;
 
+    private volatile int replicasOfLoneGroup;
     private Duration untilUnused = UNUSED;
 
     /** Unused logs are given one after the other, as each takes heap here and in the store. */
@@ -115,6 +117,19 @@ final class ApplicationGroups {
 
     List<Replicated<?, ?>> wanted() {
         return List.copyOf(wanted.values());
+    }
+
+    /** See {@link AutopilotCore.Node#replicasOfLoneGroup}; on any thread. */
+    int replicasOfLoneGroup() {
+        return replicasOfLoneGroup;
+    }
+
+    void reconfigured() {
+        replicasOfLoneGroup = host.groupsOfApplications().stream()
+                .filter(each -> each.isOnlyVoter() || each.configuration.isJoint())
+                .mapToInt(each -> each.addresses.size())
+                .max()
+                .orElse(0);
     }
 
     boolean isBusy() {

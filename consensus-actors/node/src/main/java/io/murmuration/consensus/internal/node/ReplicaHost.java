@@ -115,9 +115,6 @@ final class ReplicaHost {
     /** The same with its learners. {@link Decommission} reads them on the client's threads. */
     private volatile List<String> nodesOfStore = List.of();
 
-    /** See {@link AutopilotCore.Node#replicasOfLoneGroup}. It is read on another thread. */
-    private volatile int replicasOfLoneGroup;
-
     private List<String> rivals = List.of();
     private SeenMembers members = SeenMembers.UNKNOWN;
 
@@ -244,7 +241,7 @@ final class ReplicaHost {
                         self(replica),
                         actor,
                         () -> votersOfStore,
-                        () -> replicasOfLoneGroup,
+                        groups::replicasOfLoneGroup,
                         event -> self.tell(new AutopilotPublished(event)))),
                 OwnDispatcher.props());
     }
@@ -576,11 +573,7 @@ final class ReplicaHost {
 
     private void passOn(HostedReplica each, GroupEvent event) {
         if (event instanceof GroupEvent.Reconfigured) {
-            replicasOfLoneGroup = groupsOfApplications().stream()
-                    .filter(group -> group.isOnlyVoter() || group.configuration.isJoint())
-                    .mapToInt(group -> group.addresses.size())
-                    .max()
-                    .orElse(0);
+            groups.reconfigured();
         }
         each.autopilot.tell(new AutopilotActor.Published(event));
         if (each.replicated == null) {
