@@ -54,7 +54,7 @@ final class Grounds {
             hold = false;
             replicasAhead = 0;
         }
-        replicasAhead = Math.max(replicasAhead, replicasAhead(seen));
+        replicasAhead = Math.max(replicasAhead, replicasAhead(seen) + (hasFailedNode(seen) ? 1 : 0));
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
@@ -200,6 +200,18 @@ final class Grounds {
     private static boolean answers(Instance member, Situation seen) {
         return !member.holds(seen.cluster())
                 || seen.survey().hasAnswered(member.advertisement().replicaId());
+    }
+
+    /** Such a node cannot say how much its log has, and may open it again after a read error. */
+    private boolean hasFailedNode(Situation seen) {
+        ClusterRecord record = calls.record();
+        return record != null
+                && record.state == State.OPEN
+                && seen.fleet().instances().stream()
+                        .anyMatch(each -> each.member().isLive()
+                                && each.stage() == Stage.UNFIT
+                                && each.advertisement().clusterId() == record.cluster
+                                && !each.name().equals(seen.fleet().self()));
     }
 
     private static long replicasAhead(Situation seen) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.cluster;
 
+import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.MemoryDirectory;
 import java.lang.reflect.Field;
 import java.util.Map;
@@ -11,8 +12,11 @@ final class ReadErrors {
 
     /** Keeps the identity of a log listed, but fails to open it. Returns the repair. */
     static Runnable in(MemoryDirectory directory, String group) throws ReflectiveOperationException {
-        Map<?, ?> folders = (Map<?, ?>) field(field(directory, "place"), "folders");
-        return hide((Map<?, ?>) field(folders.get("groups/" + group), "files"));
+        return hide((Map<?, ?>) field(logOf(directory, group), "files"));
+    }
+
+    static Disk logOf(MemoryDirectory directory, String group) throws ReflectiveOperationException {
+        return (Disk) ((Map<?, ?>) field(field(directory, "place"), "folders")).get("groups/" + group);
     }
 
     private static <K, V> Runnable hide(Map<K, V> files) {

@@ -13,6 +13,7 @@ import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.node.GroupBootstrap;
+import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -217,6 +220,74 @@ class RecoveredGroupsTest {
             platform.pass(RECOVERY);
 
             assertThat(platform.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aGroupStartsWhenAReadThatHasHungReleasesItsLog() throws Exception {
+        try (Platform platform = withLease()) {
+            Instance first = platform.start(1).get(0);
+            write(platform, first, "kept");
+            platform.crash(List.of(first));
+            Instance again = platform.restart(first);
+            try (Disk log = ReadErrors.logOf(again.disk, "memo")) {
+                assertThat(log.lock("lock")).isTrue();
+                again.coordination.run(Memo.REPLICATED);
+                platform.await("it says why it waits", () -> again.waiting.contains("an earlier read has not ended"));
+            }
+
+            assertThat(platform.await(again.coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
+            platform.await("it is ready", () -> again.waiting.isEmpty());
+        }
+    }
+
+    @Test
+    void anEmptyInstanceGivesASurvivorTimeToReadItsStore() throws Exception {
+        try (Platform platform = withLease()) {
+            List<Instance> voters = threeVoters(platform);
+            Instance survivor = voters.get(2);
+            platform.pass(A_WHILE);
+            platform.await(survivor.coordination.kv().put("only", "on voters"));
+            platform.pass(A_WHILE);
+            Runnable repair = ReadErrors.in(survivor.disk, Coordination.STORE);
+            platform.crash(voters.subList(0, 2));
+            platform.pass(RECOVERY);
+            Instance empty = platform.launch(1, "").get(0);
+            // It first waits for the lease of 30 s.
+            platform.pass(Duration.ofSeconds(45));
+
+            repair.run();
+            platform.pass(RECOVERY);
+
+            assertThat(platform.await(empty.coordination.kv().get("only"))).isPresent();
+        }
+    }
+
+    @Test
+    void aClaimReadsABackupAgainThatHasTheOnlyStateOfAGroup() throws IOException {
+        try (Platform platform =
+                new Platform("transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"")) {
+            List<Instance> voters = threeVoters(platform);
+            write(platform, voters.get(0), "kept");
+            platform.pass(RECOVERY);
+            platform.crash(voters.subList(0, 2));
+            Map<Path, byte[]> backups = new TreeMap<>();
+            try (Stream<Path> files = Files.list(folder)) {
+                for (Path each : files.filter(file -> file.toString().endsWith(".backup"))
+                        .toList()) {
+                    backups.put(each, Files.readAllBytes(each));
+                    Files.write(each, new byte[0]);
+                }
+            }
+            platform.pass(Duration.ofSeconds(38));
+
+            for (Map.Entry<Path, byte[]> each : backups.entrySet()) {
+                Files.write(each.getKey(), each.getValue());
+            }
+            platform.pass(RECOVERY);
+
+            assertThat(read(platform, voters.get(2))).isEqualTo("kept");
         }
     }
 

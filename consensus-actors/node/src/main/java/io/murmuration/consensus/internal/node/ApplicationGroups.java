@@ -261,6 +261,10 @@ final class ApplicationGroups {
                 .handle((opened, failure) -> {
                     if (opened == null && host.isRunning() && GroupLogs.isReadError(GroupClient.causeOf(failure))) {
                         awaitDisk(replicated, GroupClient.causeOf(failure));
+                    } else if (opened == null
+                            && host.isRunning()
+                            && GroupLogs.isStillRead(GroupClient.causeOf(failure))) {
+                        awaitDisk(replicated, new IllegalStateException("an earlier read has not ended"));
                     } else if (opened == null && host.isRunning()) {
                         host.news.publish(new CoordinationEvent.Stopped("group '" + name
                                 + "' cannot run on this node: "
@@ -273,9 +277,8 @@ final class ApplicationGroups {
     }
 
     private void awaitDisk(Replicated<?, ?> replicated, Throwable cause) {
-        if (rejoining.add(replicated.name())) {
-            host.news.groupWaits("group '" + replicated.name() + "' waits for its disk: " + cause.getMessage());
-        }
+        rejoining.add(replicated.name());
+        host.news.groupWaits("group '" + replicated.name() + "' waits for its disk: " + cause.getMessage());
         retryLater(replicated, cause);
     }
 

@@ -23,12 +23,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the closed logs that a node has of the groups of a cluster, also those that it has set
  * aside. One that cannot be read costs no other. All methods block.
- *
- * @param patienceSeconds after which a disk that answers no call has failed
  */
-public record FormerLogs(GroupLogs logs, long cluster, int patienceSeconds) {
+public final class FormerLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
+
+    /** Other nodes wait for two minutes, which several logs that hang must not use up. */
+    private static final int AFTER_HANG_SECONDS = 3;
+
+    private final GroupLogs logs;
+    private final long cluster;
+    private int patienceSeconds;
+
+    /** @param patienceSeconds after which a disk that answers no call has failed */
+    FormerLogs(GroupLogs logs, long cluster, int patienceSeconds) {
+        this.logs = logs;
+        this.cluster = cluster;
+        this.patienceSeconds = patienceSeconds;
+    }
 
     public FormerLogs(GroupLogs logs, long cluster) {
         this(logs, cluster, 30);
@@ -100,11 +112,15 @@ public record FormerLogs(GroupLogs logs, long cluster, int patienceSeconds) {
 
     /** Returns the copy under a key of its log, or nothing. */
     private Map<String, FormerGroups.Copy> read(Found found, Predicate<String> isRead) {
-        return new WatchedRead("group " + found.group(), patienceSeconds)
-                .await(
-                        found.disk(),
-                        disk -> read(found.group(), disk, isRead),
-                        late -> late.values().forEach(each -> each.parts().clear()));
+        WatchedRead watched = new WatchedRead("group " + found.group(), patienceSeconds);
+        try {
+            return watched.await(
+                    found.disk(),
+                    disk -> read(found.group(), disk, isRead),
+                    late -> late.values().forEach(each -> each.parts().clear()));
+        } finally {
+            patienceSeconds = watched.isGivenUp() ? AFTER_HANG_SECONDS : patienceSeconds;
+        }
     }
 
     private Map<String, FormerGroups.Copy> read(String group, Disk disk, Predicate<String> isRead) {
@@ -125,6 +141,10 @@ public record FormerLogs(GroupLogs logs, long cluster, int patienceSeconds) {
                 return Map.of(key, one.all().get(0));
             }
             return Map.of();
+        } catch (LogException e) {
+            throw GroupLogs.isStillRead(e)
+                    ? new IllegalStateException(disk.place() + ": an earlier read has not ended", e)
+                    : e;
         }
     }
 }

@@ -305,6 +305,11 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
                 && refused.reason() == LogRefusedException.Reason.UNREADABLE;
     }
 
+    /** The node has the lock of its directory, so only a {@link WatchedRead} can hold a log. */
+    static boolean isStillRead(Throwable failure) {
+        return failure instanceof LogRefusedException refused && refused.reason() == LogRefusedException.Reason.LOCKED;
+    }
+
     static boolean hasLog(Disk disk) {
         try {
             SegmentedLog.identity(disk);

@@ -72,13 +72,21 @@ final class TransientStorage {
         }
 
         boolean isFatal(RuntimeException failure) {
-            if (failure instanceof DamagedLogException) {
-                return false;
+            return !(failure instanceof DamagedLogException) && lastedNanos() < PATIENCE_NANOS;
+        }
+
+        /** A backup gets less time. The store is not saved, and the next claimant has less. */
+        void throwIfRecent(IOException ofBackup) throws IOException {
+            if (lastedNanos() < PATIENCE_NANOS / 2) {
+                throw ofBackup;
             }
+        }
+
+        private long lastedNanos() {
             if (firstNanos == null) {
                 firstNanos = nowNanos;
             }
-            return nowNanos - firstNanos < PATIENCE_NANOS;
+            return nowNanos - firstNanos;
         }
     }
 
@@ -245,11 +253,10 @@ final class TransientStorage {
             return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros));
-
-        } catch (LogException | OutOfMemoryError e) {
+        } catch (LogException | IllegalStateException | OutOfMemoryError e) {
             groups.clear();
             leaveStore(claim, self.node());
-            throw new IOException(e instanceof LogException ? e.getMessage() : "this process needs more heap", e);
+            throw new IOException(e instanceof RuntimeException ? e.getMessage() : "this process needs more heap", e);
         } finally {
             groups.clear();
         }
@@ -290,7 +297,7 @@ final class TransientStorage {
         }
     }
 
-    private boolean hasBetterBackup(Claim claim) {
+    private boolean hasBetterBackup(Claim claim) throws IOException {
         try {
             return claim.replica() != null
                     && Objects.requireNonNull(backups)
@@ -299,12 +306,14 @@ final class TransientStorage {
                             .filter(claim::prefers)
                             .isPresent();
         } catch (IOException e) {
+            readErrors.throwIfRecent(e);
             LOG.warn("the replica continues, as no backup can be compared with it: reason={}", e.getMessage());
             return false;
         }
     }
 
-    private Built fromReplica(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) {
+    private Built fromReplica(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
+            throws IOException {
         GenerationNote before = directory.note();
         LatestBackup backup = groupsOfBackup(claim);
         ClusterRecovery.Recovered done =
@@ -342,7 +351,7 @@ final class TransientStorage {
     }
 
     /** This node may lack a group of an application, or have an old log of it. */
-    private @Nullable LatestBackup groupsOfBackup(Claim claim) {
+    private @Nullable LatestBackup groupsOfBackup(Claim claim) throws IOException {
         if (backups == null || !(directory.standing() instanceof Standing.Initialised own)) {
             return null;
         }
@@ -353,6 +362,7 @@ final class TransientStorage {
             // A young cluster has only the backup of an earlier one.
             return (found.isPresent() || named == null ? found : backups.latest(named.cluster())).orElse(null);
         } catch (IOException e) {
+            readErrors.throwIfRecent(e);
             LOG.warn("groups continue only from their logs, as no backup can be read: reason={}", e.getMessage());
             return null;
         }

@@ -65,6 +65,10 @@ final class WatchedRead {
         }
     }
 
+    boolean isGivenUp() {
+        return isGivenUp;
+    }
+
     private static void start(Runnable work) {
         Thread thread = new Thread(work, "murmuration-log-reader");
         thread.setDaemon(true);

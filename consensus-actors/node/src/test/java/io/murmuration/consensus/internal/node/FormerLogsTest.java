@@ -90,7 +90,7 @@ class FormerLogsTest {
     void aReadThatHangsHoldsUpNoOtherLog() {
         try (NodeDirectory directory = NodeDirectory.inMemory("n1")) {
             FormerLogs logs = withThreeGroups(directory);
-            FormerLogs impatient = new FormerLogs(logs.logs(), CLUSTER, 3);
+            FormerLogs impatient = new FormerLogs(new GroupLogs(directory, LogSettings.DEFAULT), CLUSTER, 3);
             FormerGroups own = new FormerGroups();
             synchronized (directory.logDisk("b")) {
                 assertThat(impatient.addTo(read)).contains("groups/b: the disk has not answered");
