@@ -1,7 +1,7 @@
 package io.murmuration.testkit.cluster;
 
-import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.log.MemoryDisk;
 import java.lang.reflect.Field;
 import java.util.Map;
 
@@ -15,8 +15,8 @@ final class ReadErrors {
         return hide((Map<?, ?>) field(logOf(directory, group), "files"));
     }
 
-    static Disk logOf(MemoryDirectory directory, String group) throws ReflectiveOperationException {
-        return (Disk) ((Map<?, ?>) field(field(directory, "place"), "folders")).get("groups/" + group);
+    static MemoryDisk logOf(MemoryDirectory directory, String group) throws ReflectiveOperationException {
+        return (MemoryDisk) ((Map<?, ?>) field(field(directory, "place"), "folders")).get("groups/" + group);
     }
 
     private static <K, V> Runnable hide(Map<K, V> files) {

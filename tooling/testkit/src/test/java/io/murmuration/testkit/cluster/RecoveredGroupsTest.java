@@ -13,8 +13,8 @@ import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.node.GroupBootstrap;
-import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.log.MemoryDisk;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -230,10 +230,14 @@ class RecoveredGroupsTest {
             write(platform, first, "kept");
             platform.crash(List.of(first));
             Instance again = platform.restart(first);
-            try (Disk log = ReadErrors.logOf(again.disk, "memo")) {
+            try (MemoryDisk log = ReadErrors.logOf(again.disk, "memo")) {
                 assertThat(log.lock("lock")).isTrue();
                 again.coordination.run(Memo.REPLICATED);
-                platform.await("it says why it waits", () -> again.waiting.contains("an earlier read has not ended"));
+                platform.await("it says why it waits", () -> {
+                    // In memory, a refused opening releases the lock of any holder.
+                    log.lock("lock");
+                    return again.waiting.contains("an earlier read has not ended");
+                });
             }
 
             assertThat(platform.await(again.coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
