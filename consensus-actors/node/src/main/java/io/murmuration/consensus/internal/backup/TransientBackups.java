@@ -13,9 +13,11 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +68,7 @@ public final class TransientBackups {
     private final Arbiter arbiter;
     private final BackupNames names;
     private final int kept;
+    private final BooleanSupplier insists;
 
     /** The backup that the record of this node's cluster has named last; null for none. */
     private volatile @Nullable Saved named;
@@ -76,12 +80,25 @@ public final class TransientBackups {
      * @param kept how many backups are kept, at least 1
      */
     public TransientBackups(Arbiter arbiter, String cluster, int kept) {
+        this(arbiter, new BackupNames(cluster), kept, () -> false);
+    }
+
+    private TransientBackups(Arbiter arbiter, BackupNames names, int kept, BooleanSupplier insists) {
         if (kept < 1) {
             throw new IllegalArgumentException("at least one backup must be kept, not " + kept);
         }
         this.arbiter = arbiter;
-        this.names = new BackupNames(cluster);
+        this.names = names;
         this.kept = kept;
+        this.insists = insists;
+    }
+
+    /**
+     * Returns these backups for a recovery. A read error may pass, unlike damage. So while this
+     * condition holds, it leaves no backup out, and throws an {@link IllegalStateException}.
+     */
+    public TransientBackups insisting(BooleanSupplier condition) {
+        return new TransientBackups(arbiter, names, kept, condition);
     }
 
     /** Returns how the names of all files and records of this cluster name begin. */
@@ -291,7 +308,31 @@ public final class TransientBackups {
     }
 
     private InputStream stream(String name) throws IOException {
-        return new BufferedInputStream(arbiter.get(name), BUFFER_BYTES);
+        try {
+            InputStream watched = new FilterInputStream(arbiter.get(name)) {
+                @Override
+                public int read(byte[] bytes, int from, int length) throws IOException {
+                    try {
+                        return in.read(bytes, from, length);
+                    } catch (IOException e) {
+                        throw readError(name, e);
+                    }
+                }
+            };
+            return new BufferedInputStream(watched, BUFFER_BYTES);
+        } catch (IOException e) {
+            throw readError(name, e);
+        }
+    }
+
+    private IOException readError(String name, IOException cause) {
+        if (!(cause instanceof NoSuchFileException) && insists.getAsBoolean()) {
+            throw new IllegalStateException(
+                    "the backup " + locate(name) + " may have later writes, and cannot be read ("
+                            + FileErrors.text(cause) + "): move it away to recover without it",
+                    cause);
+        }
+        return cause;
     }
 
     private void check(String name) throws IOException {

@@ -62,6 +62,7 @@ final class TransientStorage {
         /** Any renewal of the record ends an outage. */
         private String recordVersion = "";
 
+        private volatile boolean isClaiming;
         private long nowNanos;
         private @Nullable Long firstNanos;
 
@@ -69,6 +70,7 @@ final class TransientStorage {
             firstNanos = version.equals(recordVersion) ? firstNanos : null;
             recordVersion = version;
             nowNanos = nanos;
+            isClaiming = true;
         }
 
         boolean isFatal(RuntimeException failure) {
@@ -76,8 +78,12 @@ final class TransientStorage {
         }
 
         /** A backup gets less time. The store is not saved, and the next claimant has less. */
+        boolean insistsOnBackup() {
+            return isClaiming && lastedNanos() < PATIENCE_NANOS / 2;
+        }
+
         void throwIfRecent(IOException ofBackup) throws IOException {
-            if (lastedNanos() < PATIENCE_NANOS / 2) {
+            if (insistsOnBackup()) {
                 throw ofBackup;
             }
         }
@@ -156,7 +162,7 @@ final class TransientStorage {
 
     /** A node that cannot load the backup must know that before it ends the former cluster. */
     private Optional<Best> usable(@Nullable ClusterRecord record) throws IOException {
-        TransientBackups all = backups;
+        TransientBackups all = backups == null ? null : toContinueFrom();
         Optional<Best> found = all == null ? Optional.empty() : all.best(record);
         if (all != null && found.isPresent()) {
             Best backup = found.get();
@@ -258,8 +264,13 @@ final class TransientStorage {
             leaveStore(claim, self.node());
             throw new IOException(e instanceof RuntimeException ? e.getMessage() : "this process needs more heap", e);
         } finally {
+            readErrors.isClaiming = false;
             groups.clear();
         }
+    }
+
+    private TransientBackups toContinueFrom() {
+        return Objects.requireNonNull(backups).insisting(readErrors::insistsOnBackup);
     }
 
     /**
@@ -300,7 +311,7 @@ final class TransientStorage {
     private boolean hasBetterBackup(Claim claim) throws IOException {
         try {
             return claim.replica() != null
-                    && Objects.requireNonNull(backups)
+                    && toContinueFrom()
                             .best(claim.former())
                             .map(Best::saved)
                             .filter(claim::prefers)
@@ -358,9 +369,12 @@ final class TransientStorage {
         ClusterRecord former = claim.former();
         ClusterRecord.Saved named = former == null || claim.replica() == null ? null : former.backup();
         try {
-            Optional<LatestBackup> found = backups.latest(own.clusterId());
+            Optional<LatestBackup> found = toContinueFrom().latest(own.clusterId());
             // A young cluster has only the backup of an earlier one.
-            return (found.isPresent() || named == null ? found : backups.latest(named.cluster())).orElse(null);
+            return (found.isPresent() || named == null
+                            ? found
+                            : toContinueFrom().latest(named.cluster()))
+                    .orElse(null);
         } catch (IOException e) {
             readErrors.throwIfRecent(e);
             LOG.warn("groups continue only from their logs, as no backup can be read: reason={}", e.getMessage());
@@ -449,8 +463,11 @@ final class TransientStorage {
         }
         if (folder != null && groups != null) {
             // Several founders must come to one store, which then cannot learn of a further group.
-            folder.offerSiblings(
-                    origin.backup(), origin.isFinal() || acceptance.replicas().size() > 1, groups);
+            toContinueFrom()
+                    .offerSiblings(
+                            origin.backup(),
+                            origin.isFinal() || acceptance.replicas().size() > 1,
+                            groups);
         }
         new TransientFounding(
                         acceptance.clusterId(),

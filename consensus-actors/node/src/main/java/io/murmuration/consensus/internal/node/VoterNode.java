@@ -102,7 +102,7 @@ final class VoterNode implements NodeProcess {
     /** Reads the newest backup of a cluster, on any thread. */
     Optional<LatestBackup> latestBackup(long cluster) throws IOException {
         if (backups != null) {
-            return backups.latest(cluster);
+            return backups.insisting(() -> true).latest(cluster);
         }
         CoordinationSettings.Backups wanted = settings.backups();
         return wanted.dir().isEmpty()

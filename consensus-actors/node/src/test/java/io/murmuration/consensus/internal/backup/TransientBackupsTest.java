@@ -8,6 +8,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
@@ -17,6 +18,7 @@ import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,29 @@ class TransientBackupsTest {
                 .extracting(Best::name, Best::isFinal, Best::taken)
                 .containsExactly(name(best), false, NOON.plusSeconds(30));
         assertThat(shop(1).newest()).contains(NOON.plusSeconds(30));
+    }
+
+    @Test
+    void aRecoveryLeavesOutAnEarlierBackupThatIsDamagedButNoneThatItFailsToRead() throws IOException {
+        Path earlier = save(shop(9), backup(5, 7, 1, () -> null));
+        Path newest = save(shop(9), backup(5, 8, 2, () -> null));
+        Files.write(earlier, new byte[3]);
+        assertThat(shop(9).insisting(() -> true).best(null)).map(Best::name).contains(name(newest));
+
+        Arbiter files = new FolderArbiter(folder);
+        Arbiter failing = (Arbiter) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
+                    Object answer = method.invoke(files, arguments);
+                    if (answer instanceof InputStream file && arguments[0].equals(name(earlier))) {
+                        file.close();
+                    }
+                    return answer;
+                });
+        TransientBackups backups = new TransientBackups(failing, "shop", 9);
+
+        assertThatThrownBy(() -> backups.insisting(() -> true).best(null)).hasMessageContaining(name(earlier));
+        assertThatThrownBy(() -> backups.insisting(() -> true).latest(5)).hasMessageContaining(name(earlier));
+        assertThat(backups.insisting(() -> false).best(null)).map(Best::name).contains(name(newest));
     }
 
     @Test
