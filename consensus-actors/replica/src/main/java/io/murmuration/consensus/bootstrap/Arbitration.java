@@ -618,8 +618,7 @@ public final class Arbitration implements Permit {
             case CLOSING -> closeRecord(now);
             case STOPPED -> "";
         };
-        boolean reads = phase != Phase.STOPPED && phase != Phase.BUILDING;
-        if (reads && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
+        if (phase != Phase.STOPPED && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
             calls.read(now);
         }
     }

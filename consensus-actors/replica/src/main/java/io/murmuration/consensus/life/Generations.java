@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
@@ -42,6 +43,9 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     /** The cluster of files that no record has named, until the arbiter has answered. */
     private long unnoted;
+
+    /** Of the record as last found; null if there was none, or a claim has begun since. */
+    private @Nullable String foundVersion;
 
     private boolean isLooking;
     private boolean isRaising;
@@ -246,6 +250,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
                 own.outdated("Cluster " + Long.toHexString(unnoted) + " is over, as the backup folder says");
             }
             unnoted = 0;
+            foundVersion = version;
             own.beside(beside.isFollowed(), beside.isForeign());
             own.found(version, record, now);
         });
@@ -348,19 +353,24 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     @Override
     public void build(Claim claim) {
+        foundVersion = null;
+        BooleanSupplier isOvertaken =
+                () -> foundVersion != null && !foundVersion.equals(claim.note().version());
         life.leaveCluster(() -> files.build(
                 claim,
+                isOvertaken,
                 done -> pass((own, now) -> {
                     built = done;
                     own.built(done.backup(), done.loss(), done.wallMicros(), now);
                 }),
-                error -> pass((own, now) -> notBuilt(String.valueOf(error.getMessage()), now))));
+                error -> pass(
+                        (own, now) -> notBuilt(String.valueOf(error.getMessage()), isOvertaken.getAsBoolean(), now))));
     }
 
-    private void notBuilt(String why, long now) {
+    private void notBuilt(String why, boolean isOvertaken, long now) {
         if (!why.equals(notBuilt)) {
             notBuilt = why;
-            process.log(Level.ERROR, "no cluster is founded: reason=" + why);
+            process.log(isOvertaken ? Level.INFO : Level.ERROR, "no cluster is founded: reason=" + why);
         }
         if (files.isHalfReplaced()) {
             core.stop();

@@ -6,6 +6,7 @@ import io.murmuration.consensus.bootstrap.Arbitration.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,12 @@ public interface NodeFiles {
     /** Creates the logs of a transient founder. */
     void found(Acceptance acceptance, Runnable then, Consumer<Exception> failed);
 
-    /** Replaces the files by those of a cluster whose only voter is this node. Logs are closed. */
-    void build(Claim claim, Consumer<Built> then, Consumer<Exception> failed);
+    /**
+     * Replaces the files by those of a cluster whose only voter is this node. Logs are closed.
+     *
+     * @param isOvertaken whether the claim cannot win any more. Then it waits for no other node
+     */
+    void build(Claim claim, BooleanSupplier isOvertaken, Consumer<Built> then, Consumer<Exception> failed);
 
     /** Deletes the files, and records that the node has known a cluster. */
     void becomeClient();

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +140,7 @@ final class PodFiles implements NodeFiles {
     }
 
     @Override
-    public void build(Claim claim, Consumer<Built> then, Consumer<Exception> failed) {
+    public void build(Claim claim, BooleanSupplier isOvertaken, Consumer<Built> then, Consumer<Exception> failed) {
         long cluster = claim.note().cluster();
         node.note("builds cluster " + Judge.shown(cluster) + (claim.fromReplica() ? " from its replica" : ""));
         boolean isByPerson = GenerationNote.isRestored(pod.note);

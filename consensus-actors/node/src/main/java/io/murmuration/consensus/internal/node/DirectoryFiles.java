@@ -10,9 +10,11 @@ import io.murmuration.consensus.life.NodeFiles;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +87,7 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
     }
 
     @Override
-    public void build(Claim claim, Consumer<Built> then, Consumer<Exception> failed) {
+    public void build(Claim claim, BooleanSupplier isOvertaken, Consumer<Built> then, Consumer<Exception> failed) {
         long replica = new SplittableRandom(node.runtime.seeds().getAsLong()).nextLong(1, Long.MAX_VALUE);
         ReplicaAddress self = new ReplicaAddress(replica, node.membership.self().name(), endpoint, FeatureLevel.NEWEST);
         long wallMicros = node.runtime.wallMicros().getAsLong();
@@ -104,8 +106,17 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
                         closed -> {}));
         node.aside(
                 () -> storage.clustersWithLogs(claim),
-                clusters -> node.recovery.fetchLogs(clusters, fetched -> {
+                clusters -> node.recovery.fetchLogs(clusters, isOvertaken, fetched -> {
                     isFetched.set(true);
+                    if (isOvertaken.getAsBoolean()) {
+                        fetched.groups().clear();
+                        // The log of the store is open until it is saved.
+                        node.aside(
+                                () -> directory.whileOpen(() -> new IOException("the record has changed meanwhile")),
+                                failed::accept,
+                                failed);
+                        return;
+                    }
                     long nowNanos = node.runtime.nowNanos();
                     node.aside(() -> storage.build(claim, self, fetched, wallMicros, nowNanos), then, failed);
                 }),

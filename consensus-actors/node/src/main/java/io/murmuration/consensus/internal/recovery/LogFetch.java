@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ public final class LogFetch {
     private final Replicas replicas;
     private final Consumer<Result> then;
     private final Predicate<DiscoveredNode> isHeard;
+    private final BooleanSupplier isNeedless;
     private final FormerGroups groups;
     private final PriorityQueue<Row> rows;
     private final List<String> awaited = new ArrayList<>();
@@ -84,10 +86,17 @@ public final class LogFetch {
     /**
      * @param groups receives the logs
      * @param isHeard whether gossip shows that a node runs, and may have such logs
+     * @param isNeedless whether to end early, as no cluster is built any more
      */
-    LogFetch(Replicas replicas, FormerGroups groups, Predicate<DiscoveredNode> isHeard, Consumer<Result> then) {
+    LogFetch(
+            Replicas replicas,
+            FormerGroups groups,
+            Predicate<DiscoveredNode> isHeard,
+            BooleanSupplier isNeedless,
+            Consumer<Result> then) {
         this.replicas = replicas;
         this.isHeard = isHeard;
+        this.isNeedless = isNeedless;
         this.then = then;
         this.groups = groups;
         rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
@@ -214,6 +223,8 @@ public final class LogFetch {
                 .sum();
         if (held + parts.heapBytes() > Runtime.getRuntime().maxMemory() / 2) {
             obstacle = "neither the disk of this node nor half of its heap has room for the logs of the groups";
+        }
+        if (!obstacle.isEmpty()) {
             parts.clear();
             copyNext();
             return;
@@ -258,6 +269,7 @@ public final class LogFetch {
             if (refusal != null && refusal.reason() == Reason.CHANGE_REFUSED) {
                 obstacle = node.name() + " cannot read the logs of its groups (" + refusal.getMessage() + ")";
             }
+            obstacle = isNeedless.getAsBoolean() ? "the logs are no longer needed" : obstacle;
             next.accept(replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null);
         });
     }

@@ -51,6 +51,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -169,7 +170,7 @@ public final class NodeRecovery {
     }
 
     /** Runs a {@link LogFetch} among the live members. */
-    public void fetchLogs(List<Long> clusters, Consumer<LogFetch.Result> then) {
+    public void fetchLogs(List<Long> clusters, BooleanSupplier isNeedless, Consumer<LogFetch.Result> then) {
         List<DiscoveredNode> others = nodes.stream()
                 .filter(each -> !each.name().equals(name())
                         && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
@@ -184,7 +185,7 @@ public final class NodeRecovery {
                 && clusters.contains(Peers.clusterOf(each));
         NodeDirectory directory = node.openDirectory();
         FormerGroups groups = new FormerGroups(clusters, directory == null ? null : directory.folder());
-        new LogFetch(replicas, groups, isHeard, fetched -> {
+        new LogFetch(replicas, groups, isHeard, isNeedless, fetched -> {
                     if (closed) {
                         groups.clear();
                     } else {
@@ -580,8 +581,8 @@ public final class NodeRecovery {
                 });
             }
         };
-        node.stopReplicas(
-                () -> fetchLogs(lineageOf(former, directory), fetched -> aside.execute(() -> recover.accept(fetched))));
+        node.stopReplicas(() -> fetchLogs(
+                lineageOf(former, directory), () -> false, fetched -> aside.execute(() -> recover.accept(fetched))));
     }
 
     /** Returns a cluster, and the last two that it continues and this node has had a log of. */
