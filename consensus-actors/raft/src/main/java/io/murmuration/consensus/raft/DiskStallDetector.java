@@ -58,6 +58,11 @@ final class DiskStallDetector {
         return limitTicks > 0 && waitingTicks >= limitTicks;
     }
 
+    /** Returns whether a write takes far longer than on the slowest disk that is allowed for. */
+    boolean hangs() {
+        return mostTicks > 0 && waitingTicks >= MARGIN * mostTicks;
+    }
+
     /** Returns how much longer than a fast disk this one may take; 0 if it is fast. */
     long extraTicks() {
         return Math.max(0, Math.min(mostTicks, (long) (MARGIN * longestTicks)) - leastTicks);

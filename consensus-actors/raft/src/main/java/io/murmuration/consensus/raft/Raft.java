@@ -101,6 +101,11 @@ public final class Raft {
         transfer.reset();
     }
 
+    /** Returns whether the group waits for a disk that hangs, as no other voter can take over. */
+    public boolean diskHangs() {
+        return diskStallDetector.hangs() && replica.isOnlyVoter();
+    }
+
     /** Handles a tick. */
     public void tick(long nowNanos) {
         taken(RaftInput.Tick.TICK, nowNanos);

@@ -95,11 +95,17 @@ public sealed interface GroupEvent {
      */
     record DecommissionRequested(long origin, long id) implements GroupEvent {}
 
-    /** The log waits for space, and the replica refuses requests until {@link DiskFreed}. */
+    /**
+     * The log waits for space, or that of the only voter for a write that hangs. The replica
+     * refuses requests until {@link DiskFreed}.
+     */
     record DiskFull(String why) implements GroupEvent {
 
-        /** Part of each refusal meanwhile. */
+        /** Part of each refusal for lack of space. */
         public static final String WORDS = "its disk is full";
+
+        /** Part of each other one. */
+        public static final String HANGS = "its disk does not answer";
     }
 
     /** The log is written again. */

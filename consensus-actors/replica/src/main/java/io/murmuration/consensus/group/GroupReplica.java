@@ -474,17 +474,22 @@ public final class GroupReplica {
                 effects.compact(upTo);
             }
         }
-        if (diskFull && noSpace.isEmpty()) {
+        if (diskFull && noSpace.isEmpty() && !raft().diskHangs()) {
             diskFull = false;
             effects.publish(new GroupEvent.DiskFreed());
         } else if (!diskFull && !noSpace.isEmpty() && !snapshots.isMakingRoom() && !mayHaveMadeRoom()) {
-            diskFull = true;
-            String why = GroupEvent.DiskFull.WORDS + " (" + noSpace + "): free space there, and it goes on by itself";
-            context.stop(why);
-            requestDispatcher.commands.stop();
-            watches.moveAway(why);
-            effects.publish(new GroupEvent.DiskFull(why));
+            awaitDisk(GroupEvent.DiskFull.WORDS + " (" + noSpace + "): free space there, and it goes on by itself");
+        } else if (!diskFull && noSpace.isEmpty() && raft().diskHangs()) {
+            awaitDisk(GroupEvent.DiskFull.HANGS + ": repair that, and it goes on by itself");
         }
+    }
+
+    private void awaitDisk(String why) {
+        diskFull = true;
+        context.stop(why);
+        requestDispatcher.commands.stop();
+        watches.moveAway(why);
+        effects.publish(new GroupEvent.DiskFull(why));
     }
 
     private boolean mayHaveMadeRoom() {
@@ -855,8 +860,10 @@ public final class GroupReplica {
     public String whyBehind() {
         if (failure != null) {
             return "its replica has stopped";
+        } else if (diskFull) {
+            return raft().diskHangs() && noSpace.isEmpty() ? GroupEvent.DiskFull.HANGS : GroupEvent.DiskFull.WORDS;
         }
-        return diskFull ? "its disk is full" : quorum.isKept() ? "" : "it reaches no majority of the voters";
+        return quorum.isKept() ? "" : "it reaches no majority of the voters";
     }
 
     /** Returns how old the applied state is at most; {@link Long#MAX_VALUE} if that is unknown. */

@@ -27,7 +27,8 @@ final class StatusReport {
         for (int i = 0; i < all.size(); i++) {
             replicas.add(replica(context, snapshots, all.at(i)));
         }
-        boolean learner = raft.configuration().isLearner(raft.id());
+        // A new replica knows no configuration before its first snapshot.
+        boolean learner = all.isEmpty() || raft.configuration().isLearner(raft.id());
         return new GroupStatus(
                 context.settings.group(),
                 context.settings.clusterId(),

@@ -43,6 +43,7 @@ public final class GoneVoters {
     private static final String ENDED = "does not run";
     private static final String EMPTIED = "runs again without its data";
     private static final String FULL = "has a full disk";
+    private static final String HANGS = "has a disk that does not answer";
     private static final String SILENT = "does not answer";
 
     /** A voter that runs may only be busy, so it is gone when it has missed this many surveys. */
@@ -63,6 +64,7 @@ public final class GoneVoters {
     private final long cluster;
     private List<ReplicaAddress> voters = List.of();
     private List<String> full = List.of();
+    private List<String> hanging = List.of();
     private long knownAtIndex;
     private boolean isRefusedByAnother;
     private boolean hasAnyAnswered;
@@ -174,6 +176,11 @@ public final class GoneVoters {
         full = List.copyOf(endpoints);
     }
 
+    /** Notes those that wait for a write. */
+    public void haveHangingDisks(List<String> endpoints) {
+        hanging = List.copyOf(endpoints);
+    }
+
     /** Notes whether a node of an unrelated cluster has refused the last survey. */
     public void refusedByAnother(boolean has) {
         isRefusedByAnother = has;
@@ -195,6 +202,8 @@ public final class GoneVoters {
     private String fateOf(ReplicaAddress voter) {
         if (full.contains(endpointOf(voter))) {
             return FULL;
+        } else if (hanging.contains(endpointOf(voter))) {
+            return HANGS;
         }
         String ended = met.contains(voter.replica()) ? DIED : ENDED;
         return fates.getOrDefault(voter.replica(), refusing.contains(voter.replica()) ? ended : SILENT);
@@ -246,6 +255,10 @@ public final class GoneVoters {
         if (gone.stream().anyMatch(voter -> fateOf(voter).equals(FULL))) {
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Free space on the disks; the voters then go on by themselves";
+        } else if (gone.stream().anyMatch(voter -> fateOf(voter).equals(HANGS))) {
+            return "the only voter of the store cannot write (" + String.join(", ", each)
+                    + "). Repair that disk; nothing is lost then." + " Otherwise stop that node, and "
+                    + (help == Help.LEASE ? "the others continue the store" : "run " + COMMAND + " at another");
         }
         if (help == Help.NONE && seemsReplaced()) {
             return "cluster " + Long.toHexString(cluster) + " has no majority (" + String.join(", ", each)

@@ -49,6 +49,29 @@ class GroupSpaceTest {
     }
 
     @Test
+    void theOnlyVoterSaysThatItsDiskHangsAndGoesOnWhenThatAnswers() {
+        Cluster cluster = cluster(1, 100, 0);
+        Node only = cluster.leader();
+        only.diskStalls = true;
+        only.ask(cluster.command(0, 0, 1));
+
+        cluster.ticks(590);
+        assertThat(only.events).noneMatch(GroupEvent.DiskFull.class::isInstance);
+        cluster.ticks(20);
+        assertThat(cluster.add(only, 10).toString()).contains("its disk does not answer");
+
+        only.diskStalls = false;
+        cluster.ticks(2);
+        assertThat(only.events).contains(new GroupEvent.DiskFreed());
+        assertThat(Cluster.number(cluster.add(only, 100))).isEqualTo(101);
+    }
+
+    @Test
+    void aReplicaThatWaitsForItsFirstSnapshotIsNoVoter() {
+        assertThat(cluster(1, 100, 0).newcomer(2).replica.status().role()).isEqualTo("learner");
+    }
+
+    @Test
     void aLargeStateWaitsUntilItsLogIsAsLarge() {
         Cluster cluster = cluster(1, 100, 0);
         Node only = cluster.leader();

@@ -37,6 +37,11 @@ record Replicas(GroupClient store, Executor node) {
             return failedWith(GroupEvent.DiskFull.WORDS);
         }
 
+        /** Returns the endpoints whose replicas wait for a write that hangs. */
+        List<String> hanging() {
+            return failedWith(GroupEvent.DiskFull.HANGS);
+        }
+
         private List<String> failedWith(String words) {
             return failures.entrySet().stream()
                     .filter(failure ->
