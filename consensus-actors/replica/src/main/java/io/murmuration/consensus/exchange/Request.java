@@ -167,7 +167,8 @@ public sealed interface Request {
      * Reads a part of the state of an application's group, for a backup. Linearizable. The body of
      * the answer has the term, the version and the size of the state, and then the part. Known to
      * replicas of feature level 16 and later. Sent to the store, it asks a node for the logs of
-     * such groups, for a recovery: see {@code LogOffer}.
+     * such groups, for a recovery: see {@code LogOffer}. For a group that does not run on the node,
+     * see {@code OfferedLog}.
      *
      * @param index 0 for the first part, and then that of its answer
      * @param offset the number of bytes that were read

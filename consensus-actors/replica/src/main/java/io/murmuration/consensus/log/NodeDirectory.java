@@ -10,6 +10,7 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   DIR/node/had-NAME.ID exists once that replica has had a log of that group
  *   DIR/groups/NAME/     the log of a group
  *   DIR/aside-N/         files that were set aside, unchanged
+ *   DIR/aside-copy/      logs from other nodes, which do not count yet
  * </pre>
  *
  * <p>Every change is durable when the call returns. Existing files are never changed, only moved
@@ -48,6 +50,8 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String NODE = "node";
     private static final String GROUPS = "groups";
     private static final String ASIDE = "aside-";
+    private static final String COPY = ASIDE + "copy";
+    private static final String COPIES = COPY + "/" + GROUPS;
     private static final String NEXT = "/next/";
     private static final String ACCEPTANCE = "acceptance";
     private static final String IDENTITY = "identity";
@@ -410,6 +414,7 @@ public final class NodeDirectory implements AutoCloseable {
                 delete(log, log.list());
                 place.removeEmpty(GROUPS + "/" + group);
             }
+            copies().forEach(this::deleteCopy);
             delete(place.top(), List.of(JOINS_ONLY));
             recorded = "";
             standing = new Standing.Empty(true);
@@ -456,6 +461,52 @@ public final class NodeDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw new LogException(
                     place() + ": setting the log of group " + group + " aside failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the groups that have a {@link #copyDisk}, sorted. */
+    @InternalApi
+    public List<String> copies() {
+        try {
+            return place.has(COPIES) ? place.namesIn(COPIES) : List.of();
+        } catch (NoSuchFileException deletedByAnotherThread) {
+            return List.of();
+        } catch (IOException e) {
+            throw refused(place(), Reason.UNREADABLE, "listing " + COPIES + " failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    /** Returns the folder for a log that counts only after {@link #useCopy}. */
+    @InternalApi
+    public Disk copyDisk(String group) {
+        return folderAside(COPIES + "/" + group);
+    }
+
+    /** Sets the log of a group aside, and puts the copy in its place. Both must be closed. */
+    @InternalApi
+    public void useCopy(String group) {
+        if (groups().contains(group)) {
+            setGroupAside(group);
+        }
+        try {
+            place.moveOut(GROUPS + "/" + group, COPY);
+            place.removeEmpty(COPIES);
+        } catch (IOException e) {
+            throw new LogException(
+                    place() + ": moving the copy of group " + group + " failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    @InternalApi
+    public void deleteCopy(String group) {
+        try {
+            if (copies().contains(group)) {
+                place.delete(COPIES + "/" + group);
+                place.removeEmpty(COPIES);
+            }
+        } catch (IOException e) {
+            throw new LogException(
+                    place() + ": deleting the copy of group " + group + " failed: " + FileErrors.text(e), e);
         }
     }
 

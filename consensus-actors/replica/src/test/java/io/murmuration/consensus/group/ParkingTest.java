@@ -82,6 +82,33 @@ class ParkingTest {
     }
 
     @Test
+    void anOfferedLogNeedsAMajorityThatHasNoMore() {
+        Parking.Offer behind = new Parking.Offer(11, log(1, 1, 8, THREE));
+        Parking.Offer ahead = new Parking.Offer(12, log(2, 1, 9, THREE));
+        Parking both = Parking.decode(EMPTY.with(behind).with(ahead).encode());
+
+        assertThat(both.electable()).containsExactly(ahead);
+        assertThat(both.replaces(ahead.log())).as("the only copy").isFalse();
+        assertThat(both.without(1).electable()).isEmpty();
+        assertThat(both.in(6).electable()).as("after a restore").isEmpty();
+        assertThat(both.with(behind.log(), 1).electable()).containsExactly(ahead);
+        assertThat(both.with(ahead.log(), 1).electable())
+                .as("behind a given one")
+                .isEmpty();
+        assertThat(both.with(new Parking.Offer(13, log(3, 1, 7, THREE))).electable())
+                .containsExactly(behind, ahead);
+    }
+
+    @Test
+    void aRecoveryTakesAnOutdatedLogButNoneThatMayBeIncomplete() {
+        Parking parked = EMPTY.with(log(1, 4, 9, ReplicaSet.of(1)), 1);
+
+        assertThat(parked.excludes(log(1, 4, 9))).isTrue();
+        assertThat(parked.takenBy(8).excludes(log(1, 4, 9))).isFalse();
+        assertThat(parked.takenBy(8).excludes(log(9, parked.nextTerm(), 99))).isTrue();
+    }
+
+    @Test
     void aRestoreKeepsAParkedGroupButNoSingleLogs() {
         Parking one = EMPTY.with(log(1, 1, 9, THREE), 1);
 

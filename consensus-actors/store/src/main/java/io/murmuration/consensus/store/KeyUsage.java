@@ -64,6 +64,9 @@ final class KeyUsage {
         } else if (key.startsWith(TxnValidation.RESERVED.from())) {
             if (QueueKey.isOurs(key)) {
                 return QueueKey.isConsumer(key) ? Reserve.CONSUMERS : Reserve.NONE;
+            } else if (key.startsWith(StoreCodec.GROUP_KEYS)) {
+                // A full store takes no part of a log, but notes which node offers it.
+                return key.utf8().contains("#") ? Reserve.NONE : Reserve.JOBS;
             }
             return Beside.isHeldLock(key, valueBytes) ? Reserve.LEASED_KEYS : find(RESERVED, key, Reserve.NONE);
         } else if (TopicKeys.isPositionOrRetention(key)) {

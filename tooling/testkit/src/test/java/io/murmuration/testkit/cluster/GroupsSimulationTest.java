@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +41,8 @@ class GroupsSimulationTest {
     private static final String VOLUMES = "expect = 3\ninitial-members = [node-1, node-2, node-3]";
 
     private static final Duration UNTIL_GIVEN = Duration.ofSeconds(30);
+
+    private static final String COPY = "aside-copy/groups/memo";
 
     @TempDir
     private Path folder;
@@ -107,6 +110,24 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims(), false, Run::failClaims);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aFullStoreKeepsNoGroupFromTheInstancesThatRunIt(long seed) {
+        play(seed, VOLUMES + "\nstore.quota = 1 MiB", true, Run::moveAround);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aGroupHasOneHistoryWhateverInterruptsTheCopyOfItsLog(long seed) {
+        play(seed, VOLUMES + "\nstore.quota = 1 MiB", true, Run::interruptCopy);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimThatCannotWinAnyMoreWaitsForNoLog(long seed) {
+        play(seed, withQuickClaims(), false, Run::overtakeClaim);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -154,6 +175,75 @@ class GroupsSimulationTest {
             platform.running.forEach(this::run);
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
             assertThat(acknowledged).as("acknowledged writes").isPositive();
+        }
+
+        private void fillStore(Instance at) {
+            for (int bytes = 1 << 19, key = 0; bytes > 0; key++) {
+                bytes /= answer(at.coordination.kv().put("k" + key, "x".repeat(bytes))) == null ? 2 : 1;
+            }
+        }
+
+        /** Each release runs the group on other instances. */
+        void moveAround() {
+            Instance first = platform.start(3).get(0);
+            platform.start(2);
+            run(first);
+            write(first);
+            fillStore(first);
+            for (int release = 0; release < 3; release++) {
+                step();
+                pause();
+                List<Instance> all = List.copyOf(platform.running);
+                note("release", all);
+                platform.crash(all);
+                all.forEach(platform::restart);
+                settle();
+                List<Instance> chosen = some();
+                chosen.forEach(this::run);
+                platform.pass(UNTIL_GIVEN.multipliedBy(2));
+                platform.await("they read the group", () -> chosen.stream().allMatch(this::reads));
+                chosen.forEach(this::write);
+            }
+            assertThat(acknowledged).isGreaterThan(1);
+        }
+
+        /** The copy is on its disk, and the store has not answered whether it counts. */
+        void interruptCopy() throws ReflectiveOperationException {
+            List<Instance> others = new ArrayList<>(platform.start(3));
+            Instance first = others.remove(random.nextInt(3));
+            run(first);
+            write(first);
+            fillStore(first);
+            platform.crash(List.of(first));
+            Instance idle = platform.restart(first);
+            Instance taker = others.get(0);
+            run(taker);
+            Map<?, ?> folders = ReadErrors.folders(taker.disk);
+            platform.pass(UNTIL_GIVEN.minusSeconds(1));
+            platform.awaitExactly(() -> folders.containsKey(COPY));
+            int[] steps = {random.nextInt(1 << random.nextInt(9))};
+            story.add(steps[0] + " steps after the copy");
+            platform.awaitExactly(() -> steps[0]-- <= 0);
+            note("crash", List.of(taker));
+            platform.crash(List.of(taker));
+            if (random.nextBoolean()) {
+                run(idle);
+            }
+            platform.pass(Duration.ofSeconds(10));
+            write(idle);
+            perhapsRun(List.of(platform.restart(taker)));
+            pause();
+            platform.running.forEach(this::write);
+            run(others.get(1));
+            platform.pass(UNTIL_GIVEN.multipliedBy(2));
+            platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
+            platform.running.forEach(this::run);
+            platform.pass(UNTIL_GIVEN);
+            for (Instance each : platform.running) {
+                write(each);
+                assertThat(acknowledged).isEqualTo(written);
+                assertThat(ReadErrors.folders(each.disk).get(COPY)).isNull();
+            }
         }
 
         /** The store keeps its majority. The group may not, and its first voter may lag. */
@@ -288,6 +378,28 @@ class GroupsSimulationTest {
             if (isRepaired) {
                 platform.await("the group answers", () -> reads(spare));
             }
+        }
+
+        /** The lost voters return while the survivor waits for the disk of another instance. */
+        void overtakeClaim() throws ReflectiveOperationException {
+            platform.start(1);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            List<Instance> lost = new ArrayList<>(platform.running);
+            Instance survivor = lost.remove(random.nextInt(3));
+            Instance spare = platform.start(1).get(0);
+            run(spare);
+            write(spare);
+            Runnable repair = ReadErrors.in(spare.disk, Memo.REPLICATED.name());
+            platform.crash(lost);
+            platform.await("it claims", () -> survivor.waiting.contains("this node founds a cluster"));
+            platform.pass(Duration.ofMillis(random.nextInt(8_000)));
+            lost.forEach(platform::restart);
+            platform.pass(Duration.ofSeconds(10));
+            assertThat(survivor.waiting).isEmpty();
+            assertThat(ArbiterTest.status(survivor).loss()).isEmpty();
+            repair.run();
+            platform.await("the group answers", () -> reads(spare));
         }
 
         /** The instance with the log returns, does not run the group, and may leave for good. */

@@ -16,7 +16,12 @@ final class ReadErrors {
     }
 
     static MemoryDisk logOf(MemoryDirectory directory, String group) throws ReflectiveOperationException {
-        return (MemoryDisk) ((Map<?, ?>) field(field(directory, "place"), "folders")).get("groups/" + group);
+        return (MemoryDisk) folders(directory).get("groups/" + group);
+    }
+
+    /** Returns a live view of the folders, by their names. */
+    static Map<?, ?> folders(MemoryDirectory directory) throws ReflectiveOperationException {
+        return (Map<?, ?>) field(field(directory, "place"), "folders");
     }
 
     private static <K, V> Runnable hide(Map<K, V> files) {

@@ -113,6 +113,26 @@ class RecoveredGroupsTest {
     }
 
     @Test
+    void aGroupThatTheStoreHasNoRoomForReturnsToTheNodeThatRunsIt() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1\nstore.quota = 1 MiB")) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            write(platform, spare, "x".repeat(900_000));
+            platform.await(spare.coordination.kv().put("large", "x".repeat(500_000)));
+            platform.pass(A_WHILE);
+            platform.crash(voters.subList(0, 2));
+            platform.pass(A_WHILE);
+
+            platform.await(spare.coordination.recovery().recover());
+            platform.pass(RECOVERY);
+
+            assertThat(read(platform, spare)).hasSize(900_000);
+            write(platform, spare, "next");
+            assertThat(read(platform, voters.get(2))).isEqualTo("next");
+        }
+    }
+
+    @Test
     void aSecondRecoveryTakesTheLogThatTheFirstHasSetAside() {
         try (Platform platform = new Platform("transient = on\nexpect = 1\nstore.quota = 1 MiB")) {
             List<Instance> voters = threeVoters(platform);

@@ -24,6 +24,7 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.membership.Surroundings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +55,7 @@ final class ApplicationGroups {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final Duration SOON = Duration.ofMillis(20);
+    private static final Duration SLOW = Duration.ofSeconds(15);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
     /** A group whose leader needs longer to answer only gets a log that it has no use for. */
@@ -72,6 +74,7 @@ final class ApplicationGroups {
     private final GroupLogs logs;
     private final Executor actor;
     private final Executor aside;
+    final LogHandover handover;
 
     /** The groups that are to run here, started or not. */
     private final Map<String, Replicated<?, ?>> wanted = new TreeMap<>();
@@ -103,6 +106,9 @@ final class ApplicationGroups {
     /** Unused logs are given one after the other, as each takes heap here and in the store. */
     private CompletionStage<?> lastUnused = CompletableFuture.completedStage(true);
 
+    /** The directory takes one use at a time. Those that wait for a hanging disk hold no thread. */
+    private CompletableFuture<?> lastUse = CompletableFuture.completedFuture(true);
+
     /** Why the store has last refused a log, since a decommission has begun. */
     private @Nullable CoordinationException refusal;
 
@@ -113,6 +119,7 @@ final class ApplicationGroups {
         ActorRef<CoordinationActor.Command> self = context.getSelf();
         actor = work -> self.tell(new ReplicaHostCommand.Continue(work));
         aside = context.getSystem().dispatchers().lookup(Aside.WORK);
+        handover = new LogHandover(host, this, logs, actor);
     }
 
     List<Replicated<?, ?>> wanted() {
@@ -156,7 +163,9 @@ final class ApplicationGroups {
             after(PAUSE, () -> run(replicated));
             return;
         }
-        join(replicated)
+        handover.withdraw(name);
+        handover.settle(name)
+                .thenCompose(settled -> join(replicated))
                 .thenComposeAsync(
                         hasJoined -> hasJoined ? CompletableFuture.completedStage(true) : start(replicated), actor)
                 .whenCompleteAsync(
@@ -202,13 +211,18 @@ final class ApplicationGroups {
 
     private void retryLater(Replicated<?, ?> replicated, Throwable cause) {
         Object kind = cause instanceof CoordinationException refused ? refused.reason() : String.valueOf(cause);
-        if (loggedReasons.add(replicated.name() + " " + kind)) {
+        if (isNews(replicated.name() + " " + kind)) {
             LOG.warn("group not started yet, will retry: group={} reason={}", replicated.name(), String.valueOf(cause));
         }
         after(PAUSE, () -> run(replicated));
     }
 
-    private CompletionStage<ParkedGroup> inStore(String name) {
+    /** Returns whether a reason is to be logged, which it is once. */
+    boolean isNews(String reason) {
+        return loggedReasons.add(reason);
+    }
+
+    CompletionStage<ParkedGroup> inStore(String name) {
         return ParkedGroup.read(kv(), name, host.clusterId());
     }
 
@@ -286,15 +300,23 @@ final class ApplicationGroups {
      * Uses a log on another thread, and completes in the actor. Opening a log takes many syncs, for
      * which the replicas of this thread cannot wait.
      */
-    private <T> CompletionStage<T> withLog(String name, Supplier<T> work) {
+    <T> CompletionStage<T> withLog(String name, Supplier<T> work) {
         if (!host.isRunning()) {
             return CompletableFuture.failedStage(new IllegalStateException("the replicas of this node stop"));
         }
         if (!open.add(name)) {
             return when(() -> !open.contains(name)).thenCompose(closed -> withLog(name, work));
         }
-        return CompletableFuture.supplyAsync(() -> logs.directory().whileOpen(work), aside)
-                .whenCompleteAsync((result, failure) -> actor.execute(() -> closed(name)), actor);
+        CompletableFuture<T> use =
+                lastUse.thenApplyAsync(before -> logs.directory().whileOpen(work), aside);
+        CompletableFuture<Boolean> done = use.handle((result, failure) -> true);
+        lastUse = done;
+        after(SLOW, () -> {
+            if (!done.isDone()) {
+                LOG.warn("a group waits for the disk of this node: group={} waited={} s", name, SLOW.toSeconds());
+            }
+        });
+        return use.whenCompleteAsync((result, failure) -> actor.execute(() -> closed(name)), actor);
     }
 
     /** Runs after the stage that follows {@link #withLog}, which may hand the log to a replica. */
@@ -379,7 +401,8 @@ final class ApplicationGroups {
     private void tidy(ParkedGroup found, ReplicaSet voters) {
         Kv kv = kv();
         Parking parking = found.parking();
-        if (parking.parts() > 0 && !parking.isParked() && parking.countGiven(voters) == 0) {
+        boolean hasLogs = parking.parts() > 0 || !parking.offers().isEmpty();
+        if (hasLogs && !parking.isParked() && Arrays.stream(voters.toArray()).noneMatch(parking::isStopped)) {
             found.set(kv, parking.withoutLogs()).thenCompose(next -> next.tidy(kv));
         } else if (found.revision() != 0) {
             found.tidy(kv);
@@ -393,10 +416,19 @@ final class ApplicationGroups {
             return;
         }
         Parking parking = found.parking();
-        boolean isAwaited = !parking.given().isEmpty()
-                && (parking.best().hasVoter(each.replica) || each.configuration.isVoter(each.replica));
+        boolean isAwaited = !(parking.given().isEmpty() && parking.offers().isEmpty())
+                && (parking.hasVoter(each.replica) || each.configuration.isVoter(each.replica));
         if (parking.isParked() || parking.term() != term) {
-            stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
+            restart(each);
+        } else if (!parking.electable().isEmpty() && looks % LOOKS_UNTIL_GIVEN == 1 && busy.add(each.name)) {
+            handover.take(found, () -> mayTake() && !each.hearsLeader()).thenAccept(hasCopy -> {
+                busy.remove(each.name);
+                if (hasCopy) {
+                    restart(each);
+                } else {
+                    watch(each, term, looks + 1);
+                }
+            });
         } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && busy.add(each.name)) {
             stop(each)
                     .thenCompose(stopped -> read(each.name, null))
@@ -420,15 +452,31 @@ final class ApplicationGroups {
         }
     }
 
+    private boolean mayTake() {
+        return mayStart() && !isPaused && !host.isDecommissioning();
+    }
+
+    private void restart(HostedReplica each) {
+        stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
+    }
+
     /** The start takes the log back, so other voters first get the time to give theirs. */
     private void restartWhenParked(HostedReplica each, int looks) {
         inStore(each.name)
                 .whenCompleteAsync(
                         (found, failure) -> {
                             boolean isAwaiting = found != null
-                                    && found.parking().given().contains(each.replica)
+                                    && found.parking().isStopped(each.replica)
                                     && !found.parking().isParked();
-                            if (isAwaiting && looks > 0) {
+                            if (found != null
+                                    && !found.parking().electable().isEmpty()
+                                    && host.hosted(each.name) == null
+                                    && busy.add(each.name)) {
+                                handover.take(found, this::mayTake).thenRun(() -> {
+                                    busy.remove(each.name);
+                                    restart(each);
+                                });
+                            } else if (isAwaiting && looks > 0) {
                                 after(PAUSE, () -> restartWhenParked(each, looks - 1));
                             } else {
                                 run(Objects.requireNonNull(each.replicated));
@@ -492,6 +540,7 @@ final class ApplicationGroups {
 
     private Set<String> withLogs() {
         Set<String> names = new TreeSet<>(logs.directory().groups());
+        names.addAll(logs.directory().copies());
         names.remove(Coordination.STORE);
         host.groupsOfApplications().forEach(each -> names.add(each.name)); // Their files may be gone.
         return names;
@@ -709,10 +758,12 @@ final class ApplicationGroups {
                 .thenCompose(isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name));
     }
 
+    /** Asks about a group that does not run here. The node may have taken it, and not know yet. */
     private CompletionStage<Boolean> isLed(String name) {
-        return new GroupAdmin(host.calls(name).within(LEADER))
-                .status(GroupCalls.LEADER)
-                .handleAsync((status, failure) -> status != null && status.quorum(), actor);
+        return handover.settle(name)
+                .thenCompose(settled -> new GroupAdmin(host.calls(name).within(LEADER))
+                        .status(GroupCalls.LEADER)
+                        .handleAsync((status, failure) -> status != null && status.quorum(), actor));
     }
 
     /** Frees the copy of a log once it is given, or that has failed. */
@@ -731,8 +782,19 @@ final class ApplicationGroups {
                 .thenCompose(found -> !found.parking().lacks(state.log())
                         ? CompletableFuture.completedStage(true)
                         : found.give(kv, state.log(), state.parts()).thenApply(ApplicationGroups::given))
-                .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
+                .exceptionallyComposeAsync(failure -> offerInstead(state, GroupClient.causeOf(failure)), actor)
                 .thenApplyAsync(isDone -> isDone, actor);
+    }
+
+    /** The log still ends with this node, so that goes on trying to give it. */
+    private CompletionStage<Boolean> offerInstead(State state, Throwable cause) {
+        boolean isFull = cause instanceof CoordinationException refused && refused.reason() == Reason.QUOTA;
+        return notGiven(state.group(), cause)
+                .thenComposeAsync(
+                        tidied -> isFull && host.hosted(state.group()) == null
+                                ? handover.offer(state.group(), state.log()).handle((offered, failure) -> false)
+                                : CompletableFuture.completedStage(false),
+                        actor);
     }
 
     /** Other voters may give their logs at the same moment, and one of them wins each time. */
@@ -771,10 +833,10 @@ final class ApplicationGroups {
             return CompletableFuture.completedStage(false);
         }
         refusal = refused;
-        if (loggedReasons.add(name + " given " + refused.reason())) {
+        if (isNews(name + " given " + refused.reason())) {
             LOG.error(
-                    "the store has not taken the log of this group, so the group depends on the files of this node;"
-                            + " will retry: group={} reason={}",
+                    "the store has not taken the log of this group, so the group depends on the files of this node"
+                            + " until another runs it: group={} reason={}",
                     name,
                     refused.getMessage());
         }
@@ -798,11 +860,11 @@ final class ApplicationGroups {
         }
     }
 
-    private void after(Duration delay, Runnable work) {
+    void after(Duration delay, Runnable work) {
         context.scheduleOnce(delay, context.getSelf(), new ReplicaHostCommand.Continue(work));
     }
 
-    private Kv kv() {
+    Kv kv() {
         return new Kv(host.calls(Coordination.STORE));
     }
 }

@@ -265,15 +265,17 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
     /** Returns whether a group has gone on without a log, as the store of a cluster says. */
     public static boolean isReplaced(FormerGroups.Copy log, Store store, long cluster) {
-        return ParkedGroup.in(store, log.name(), cluster).replaces(log.end());
+        return ParkedGroup.in(store, log.name(), cluster).excludes(log.end());
     }
 
     /** Returns the replica whose log of a group this node has; 0 if it has none that works. */
     long replicaOf(String group) {
+        return directory.groups().contains(group) ? replicaOf(directory.logDisk(group)) : 0;
+    }
+
+    private static long replicaOf(Disk disk) {
         try {
-            return exists(group)
-                    ? SegmentedLog.identity(directory.logDisk(group)).replicaId()
-                    : 0;
+            return hasLog(disk) ? SegmentedLog.identity(disk).replicaId() : 0;
         } catch (DamagedLogException setAsideAtItsOpening) {
             return 0;
         }
@@ -292,6 +294,35 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         SnapshotMeta start = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);
         logs.takeGroup(group, self, start, state.content()).close();
         return self.replica();
+    }
+
+    /** Creates such a log apart from the present one, until {@link #settleCopy}. */
+    long copy(FrozenGroup state, long cluster, ReplicaAddress node) {
+        NewCluster copies = new NewCluster(cluster, directory::copyDisk, settings);
+        ReplicaAddress self = new ReplicaAddress(copies.drawId(), node.node(), node.endpoint(), node.level());
+        SnapshotMeta start = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);
+        try {
+            copies.takeGroup(state.group(), self, start, state.content()).close();
+            return self.replica();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            directory.deleteCopy(state.group());
+            throw e;
+        }
+    }
+
+    /** Uses the copy if its replica has taken the group, and returns whether it has. */
+    boolean settleCopy(String group, Parking parking) {
+        if (!directory.copies().contains(group)) {
+            return false;
+        }
+        boolean hasTaken = parking.founder() != 0 && parking.founder() == replicaOf(directory.copyDisk(group));
+        if (hasTaken) {
+            directory.useCopy(group);
+            LOG.info("group continues from the log that a node has offered: group={}", group);
+        } else {
+            directory.deleteCopy(group);
+        }
+        return hasTaken;
     }
 
     /** Returns whether the log exists. A crash can leave its folder without a log. */

@@ -20,7 +20,6 @@ import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
-import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.exchange.WatchService;
 import io.murmuration.consensus.group.GroupEvent;
@@ -107,7 +106,7 @@ final class ReplicaHost {
     private final AtomicReference<Store> state = new AtomicReference<>();
 
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
-    private volatile Map<Long, String> located = Map.of();
+    volatile Map<Long, String> located = Map.of();
 
     /** Their nodes. The autopilots read them on their own threads. */
     private volatile List<String> votersOfStore = List.of();
@@ -838,8 +837,7 @@ final class ReplicaHost {
                 groups.isCalled(groupOf(packet));
             }
             if (packet instanceof Packet.Ask ask) {
-                Response none = new Response.NotLeader(ask.request().id(), 0, "");
-                transport.answer(connection, new Packet.Answer(ask.group(), none));
+                transport.answer(connection, new Packet.Answer(ask.group(), groups.handover.answer(ask)));
             }
         }
     }

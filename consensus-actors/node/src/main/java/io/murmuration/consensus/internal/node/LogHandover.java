@@ -1,0 +1,197 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.Spool;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.node.GroupLogs.State;
+import io.murmuration.consensus.wire.GroupId;
+import io.murmuration.consensus.wire.Packet;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves a log for which the store has no room from the node that {@linkplain Parking offers} it to
+ * one that runs its group. The offer may be taken back meanwhile, so the copy stays apart from the
+ * node's logs until the store names its replica. Only the node's actor uses it.
+ */
+final class LogHandover {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
+
+    /** The parts of a log are freed when nobody has asked for one for so long. */
+    private static final Duration KEPT = Duration.ofSeconds(15);
+
+    /** A log that this node offers. */
+    private final class Own {
+
+        private final String name;
+        private final Parking.Log log;
+        private @Nullable CompletableFuture<State> reading;
+        private boolean isAsked;
+
+        Own(String name, Parking.Log log) {
+            this.name = name;
+            this.log = log;
+        }
+
+        byte[] part(long number) {
+            isAsked = true;
+            CompletableFuture<State> read = reading;
+            if (read == null) {
+                CompletionStage<State> begun = groups.withLog(name, () -> logs.read(name, null));
+                begun.whenComplete((state, failure) -> freeLater(state));
+                read = begun.toCompletableFuture();
+                reading = read;
+            }
+            return read.isDone() ? OfferedLog.answer(read.join(), number) : new byte[0];
+        }
+
+        private void freeLater(@Nullable State state) {
+            isAsked = false;
+            if (state != null) {
+                groups.after(KEPT, () -> {
+                    if (isAsked) {
+                        freeLater(state);
+                    } else {
+                        state.parts().clear();
+                        reading = null;
+                    }
+                });
+            }
+        }
+    }
+
+    private final ReplicaHost host;
+    private final ApplicationGroups groups;
+    private final GroupLogs logs;
+    private final Executor actor;
+
+    /** By the ids of their groups. */
+    private final Map<Long, Own> offered = new TreeMap<>();
+
+    LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor) {
+        this.host = host;
+        this.groups = groups;
+        this.logs = logs;
+        this.actor = actor;
+    }
+
+    /** Offers the closed log of a group. */
+    CompletionStage<ParkedGroup> offer(String name, Parking.Log log) {
+        Parking.Offer offer = new Parking.Offer(host.replicaId(), log);
+        offered.merge(GroupId.of(name), new Own(name, log), (old, next) -> old.log.equals(log) ? old : next);
+        // Only an existing key lets the next start fence an offer that is still under way.
+        return groups.inStore(name)
+                .thenCompose(found -> found.revision() != 0
+                                && found.parking().lacks(log)
+                                && !found.parking().offers().contains(offer)
+                        ? found.set(groups.kv(), found.parking().with(offer))
+                        : CompletableFuture.completedStage(found));
+    }
+
+    /** The log is about to be opened. */
+    void withdraw(String name) {
+        offered.remove(GroupId.of(name));
+    }
+
+    /** Answers a request to a group that does not run here. */
+    Response answer(Packet.Ask ask) {
+        Own own = offered.get(ask.group());
+        long id = ask.request().id();
+        if (own == null || !(ask.request() instanceof Request.CopyState copy) || copy.index() != own.log.replica()) {
+            return new Response.NotLeader(id, 0, "");
+        }
+        try {
+            return new Response.Done(id, 0, 0, own.part(copy.offset()));
+        } catch (CompletionException | UncheckedIOException | IndexOutOfBoundsException | ArithmeticException e) {
+            // The parts are freed and read again, however often the other node asks.
+            offered.put(ask.group(), new Own(own.name, own.log));
+            String why = String.valueOf(GroupClient.causeOf(e).getMessage());
+            return new Response.Failed(id, Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why, 0);
+        }
+    }
+
+    /**
+     * Copies one of the logs from which the group may continue, and asks the store to name the
+     * copy. Completes in the actor, with whether there is a copy to {@link #settle}.
+     */
+    CompletionStage<Boolean> take(ParkedGroup found, BooleanSupplier isNeeded) {
+        CompletionStage<Boolean> all = CompletableFuture.completedStage(false);
+        for (Parking.Offer offer : found.parking().electable()) {
+            all = all.thenCompose(
+                    hasCopy -> hasCopy ? CompletableFuture.completedStage(true) : take(found, offer, isNeeded));
+        }
+        return all;
+    }
+
+    private CompletionStage<Boolean> take(ParkedGroup found, Parking.Offer offer, BooleanSupplier isNeeded) {
+        String name = found.name();
+        String endpoint = host.located.get(offer.node());
+        if (endpoint == null) {
+            return CompletableFuture.completedStage(notCopied(name, "the node that offers it is away"));
+        }
+        Parking from = found.parking().with(offer.log(), 0);
+        long cluster = host.clusterId();
+        ReplicaAddress self = host.self(host.replicaId());
+        Spool parts = new Spool(logs.directory().folder());
+        return new OfferedLog(host.calls(name), endpoint, offer.log(), actor, isNeeded)
+                .copyTo(parts)
+                .thenApply(all -> new FrozenGroup(name, from.nextIndex(), from.nextTerm(), 0, GroupImage.chunks(all)))
+                .thenCompose(state -> groups.withLog(name, () -> logs.copy(state, cluster, self)))
+                .whenComplete((replica, failure) -> parts.clear())
+                .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
+                .handleAsync(
+                        (done, failure) -> failure == null
+                                || notCopied(name, GroupClient.causeOf(failure).getMessage()),
+                        actor);
+    }
+
+    private CompletionStage<ParkedGroup> elect(String name, Parking.Offer offer, long replica) {
+        return groups.inStore(name)
+                .thenCompose(now -> now.parking().electable().contains(offer)
+                        ? now.set(
+                                groups.kv(), now.parking().with(offer.log(), 0).takenBy(replica))
+                        : CompletableFuture.completedStage(now));
+    }
+
+    private boolean notCopied(String name, @Nullable String why) {
+        // Numbers would make each attempt a new reason.
+        if (groups.isNews(name + " copy " + String.valueOf(why).replaceAll("[0-9]", ""))) {
+            LOG.warn("the offered log of a group was not copied: group={} reason={}", name, why);
+        }
+        return false;
+    }
+
+    /**
+     * Makes a copy the log of its group if the store names it, and otherwise deletes it. The group
+     * must not run here. Completes in the actor.
+     */
+    CompletionStage<Boolean> settle(String name) {
+        return groups.withLog(name, () -> logs.directory().copies().contains(name))
+                .thenCompose(hasCopy -> !hasCopy
+                        ? CompletableFuture.completedStage(false)
+                        : groups.inStore(name)
+                                // A command that names the copy may be under way. It fails now.
+                                .thenCompose(found -> found.set(groups.kv(), found.parking()))
+                                .thenComposeAsync(
+                                        now -> groups.withLog(name, () -> logs.settleCopy(name, now.parking())),
+                                        actor));
+    }
+}

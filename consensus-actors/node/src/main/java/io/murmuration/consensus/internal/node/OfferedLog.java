@@ -1,0 +1,100 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.Spool;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.node.GroupLogs.State;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Copies a log from the node that {@linkplain Parking offers} it.
+ *
+ * <pre>
+ *   request   CopyState for the group: the replica of the log, and a part from 0
+ *   answer    empty while the log is read, and then   8 term   8 index   8 bytes of all   part
+ * </pre>
+ */
+final class OfferedLog {
+
+    private static final int HEAD_BYTES = 3 * Long.BYTES;
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final GroupClient group;
+    private final String endpoint;
+    private final Parking.Log log;
+    private final Executor actor;
+    private final BooleanSupplier isNeeded;
+    private final CompletableFuture<Spool> copied = new CompletableFuture<>();
+
+    /** 0 before the first part. A replica that has run may have the same end, and other parts. */
+    private long bytes;
+
+    /** @param isNeeded is asked in the actor, after each answer */
+    OfferedLog(GroupClient group, String endpoint, Parking.Log log, Executor actor, BooleanSupplier isNeeded) {
+        this.group = group;
+        this.endpoint = endpoint;
+        this.log = log;
+        this.actor = actor;
+        this.isNeeded = isNeeded;
+    }
+
+    /** Returns the answer with one part of a log. */
+    static byte[] answer(State state, long number) {
+        byte[] part = state.parts().get(Math.toIntExact(number));
+        return ByteBuffer.allocate(HEAD_BYTES + part.length)
+                .putLong(state.log().term())
+                .putLong(state.log().index())
+                .putLong(state.parts().bytes())
+                .put(part)
+                .array();
+    }
+
+    /** Adds the parts that are missing, and completes in the actor. */
+    CompletionStage<Spool> copyTo(Spool parts) {
+        int next = parts.size();
+        group.body(
+                        (core, deadline, now) -> core.askAt(
+                                endpoint, id -> new Request.CopyState(id, log.replica(), next), deadline, now),
+                        done -> done.body())
+                .thenAcceptAsync(answer -> take(answer, parts), actor)
+                .exceptionallyAsync(
+                        failure -> {
+                            copied.completeExceptionally(failure);
+                            return null;
+                        },
+                        actor);
+        return copied;
+    }
+
+    private void take(byte[] answer, Spool parts) {
+        if (!isNeeded.getAsBoolean()) {
+            throw new IllegalStateException("this node no longer waits for the log");
+        } else if (answer.length == 0) {
+            group.timing().after(PAUSE, () -> copyTo(parts));
+            return;
+        }
+        ByteBuffer head = ByteBuffer.wrap(answer);
+        boolean isOffered = head.getLong() == log.term() && head.getLong() == log.index();
+        long all = head.getLong();
+        if (!isOffered || (bytes != 0 && bytes != all)) {
+            throw new IllegalStateException("the log has changed since it was offered");
+        }
+        bytes = all;
+        parts.add(Arrays.copyOfRange(answer, HEAD_BYTES, answer.length));
+        if (parts.heapBytes() > Runtime.getRuntime().maxMemory() / 4) {
+            throw new IllegalStateException(
+                    "neither the disk of this node nor its heap has room for the log's " + bytes + " bytes");
+        } else if (parts.bytes() < bytes) {
+            copyTo(parts);
+        } else {
+            copied.complete(parts);
+        }
+    }
+}
