@@ -202,7 +202,10 @@ final class Grounds {
                 || seen.survey().hasAnswered(member.advertisement().replicaId());
     }
 
-    /** Such a node cannot say how much its log has, and may open it again after a read error. */
+    /**
+     * Such a node cannot say how much its log has. It may open it again after a read error, or
+     * builds the next cluster of it.
+     */
     private boolean hasFailedNode(Situation seen) {
         ClusterRecord record = calls.record();
         return record != null

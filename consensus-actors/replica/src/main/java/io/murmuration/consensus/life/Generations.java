@@ -47,6 +47,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     /** Of the record as last found; null if there was none, or a claim has begun since. */
     private @Nullable String foundVersion;
 
+    private boolean claimsFromReplica;
     private boolean isLooking;
     private boolean isRaising;
 
@@ -90,6 +91,11 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
             case BUILDING, CLAIMING -> true;
             case FOUNDING, RESTORED, CLOSING, STOPPED -> false;
         };
+    }
+
+    /** Returns whether its replica is closed for a claim, for which a newcomer has to wait. */
+    boolean buildsFromReplica() {
+        return claimsFromReplica && core.phase() == Phase.BUILDING;
     }
 
     /** Returns whether this process has built the cluster that the node enters now. */
@@ -354,6 +360,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void build(Claim claim) {
         foundVersion = null;
+        claimsFromReplica = claim.replica() != null;
         BooleanSupplier isOvertaken =
                 () -> foundVersion != null && !foundVersion.equals(claim.note().version());
         life.leaveCluster(() -> files.build(

@@ -619,7 +619,9 @@ public final class NodeLife {
     private boolean isUnfit() {
         boolean hasFailed = !failure.isEmpty() || (replicas != null && replicas.isOutOfOrder());
         return isTransient()
-                ? hasFailed || (stay != null && stay.isUnfit())
+                ? hasFailed
+                        || (stay != null && stay.isUnfit())
+                        || (generations != null && generations.buildsFromReplica())
                 : replicas != null && replicas.isOutgrown() && !hasFailed;
     }
 

@@ -289,6 +289,28 @@ class RecoveredGroupsTest {
     }
 
     @Test
+    void aNewcomerWaitsForAReplicaThatIsClosedForItsClaim() throws Exception {
+        try (Platform platform =
+                new Platform("transient = on\nexpect = 1\narbiter { lease = 6 s, wait-for-voters = 3 s, url = \""
+                        + folder + "\" }")) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            write(platform, spare, "kept");
+            platform.pass(A_WHILE);
+            ReadErrors.in(spare.disk, "memo");
+            platform.crash(voters.subList(0, 2));
+            platform.await("it claims", () -> voters.get(2).waiting.contains("this node founds a cluster"));
+            // The claim waits 30 s for a node that has answered before.
+            platform.pass(Duration.ofSeconds(3));
+            platform.crash(List.of(spare));
+
+            Instance empty = platform.launch(1, "").get(0);
+
+            platform.await("it waits", () -> empty.waiting.contains("waits for a more advanced replica"));
+        }
+    }
+
+    @Test
     void aClaimReadsABackupAgainThatHasTheOnlyStateOfAGroup() throws IOException {
         try (Platform platform =
                 new Platform("transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"")) {

@@ -64,11 +64,15 @@ public final class TransientBackups {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransientBackups.class);
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final int SILENT_SECONDS = 15;
 
     private final Arbiter arbiter;
     private final BackupNames names;
     private final int kept;
-    private final BooleanSupplier insists;
+    private final WatchedFiles watched;
+
+    /** Null outside a recovery. */
+    private final @Nullable BooleanSupplier insists;
 
     /** The backup that the record of this node's cluster has named last; null for none. */
     private volatile @Nullable Saved named;
@@ -80,25 +84,30 @@ public final class TransientBackups {
      * @param kept how many backups are kept, at least 1
      */
     public TransientBackups(Arbiter arbiter, String cluster, int kept) {
-        this(arbiter, new BackupNames(cluster), kept, () -> false);
+        this(arbiter, new BackupNames(cluster), kept, new WatchedFiles(SILENT_SECONDS), null);
     }
 
-    private TransientBackups(Arbiter arbiter, BackupNames names, int kept, BooleanSupplier insists) {
+    private TransientBackups(
+            Arbiter arbiter, BackupNames names, int kept, WatchedFiles watched, @Nullable BooleanSupplier insists) {
         if (kept < 1) {
             throw new IllegalArgumentException("at least one backup must be kept, not " + kept);
         }
         this.arbiter = arbiter;
         this.names = names;
         this.kept = kept;
+        this.watched = watched;
         this.insists = insists;
     }
 
     /**
      * Returns these backups for a recovery. A read error may pass, unlike damage. So while this
-     * condition holds, it leaves no backup out, and throws an {@link IllegalStateException}.
+     * condition holds, it leaves no backup out, and throws an {@link IllegalStateException}. A read
+     * that hangs is an error too, as other nodes wait for this one.
      */
     public TransientBackups insisting(BooleanSupplier condition) {
-        return new TransientBackups(arbiter, names, kept, condition);
+        TransientBackups view = new TransientBackups(arbiter, names, kept, watched, condition);
+        view.named = named;
+        return view;
     }
 
     /** Returns how the names of all files and records of this cluster name begin. */
@@ -309,7 +318,7 @@ public final class TransientBackups {
 
     private InputStream stream(String name) throws IOException {
         try {
-            InputStream watched = new FilterInputStream(arbiter.get(name)) {
+            InputStream file = new FilterInputStream(get(name)) {
                 @Override
                 public int read(byte[] bytes, int from, int length) throws IOException {
                     try {
@@ -319,14 +328,18 @@ public final class TransientBackups {
                     }
                 }
             };
-            return new BufferedInputStream(watched, BUFFER_BYTES);
+            return new BufferedInputStream(file, BUFFER_BYTES);
         } catch (IOException e) {
             throw readError(name, e);
         }
     }
 
+    private InputStream get(String name) throws IOException {
+        return insists == null ? arbiter.get(name) : watched.open(() -> arbiter.get(name));
+    }
+
     private IOException readError(String name, IOException cause) {
-        if (!(cause instanceof NoSuchFileException) && insists.getAsBoolean()) {
+        if (!(cause instanceof NoSuchFileException) && insists != null && insists.getAsBoolean()) {
             throw new IllegalStateException(
                     "the backup " + locate(name) + " may have later writes, and cannot be read ("
                             + FileErrors.text(cause) + "): move it away to recover without it",
@@ -595,8 +608,7 @@ public final class TransientBackups {
                 return deleteOldest(older);
             }
         });
-        try (InputStream in =
-                new BufferedInputStream(BackupFolder.reporting(arbiter.get(name), progress), BUFFER_BYTES)) {
+        try (InputStream in = new BufferedInputStream(BackupFolder.reporting(get(name), progress), BUFFER_BYTES)) {
             if (!Backup.verify(in).equals(written.get(0))) {
                 throw new IOException(locate(name) + " reads back differently than it was written: check the disk");
             }

@@ -38,8 +38,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -64,22 +66,26 @@ final class TransientStorage {
 
         private volatile boolean isClaiming;
         private long nowNanos;
-        private @Nullable Long firstNanos;
+
+        /** When each kind of file has first failed. Each has its own time. */
+        private final Map<String, Long> firstNanos = new TreeMap<>();
 
         void claimAt(String version, long nanos) {
-            firstNanos = version.equals(recordVersion) ? firstNanos : null;
+            if (!version.equals(recordVersion)) {
+                firstNanos.clear();
+            }
             recordVersion = version;
             nowNanos = nanos;
             isClaiming = true;
         }
 
         boolean isFatal(RuntimeException failure) {
-            return !(failure instanceof DamagedLogException) && lastedNanos() < PATIENCE_NANOS;
+            return !(failure instanceof DamagedLogException) && lastedNanos("log") < PATIENCE_NANOS;
         }
 
         /** A backup gets less time. The store is not saved, and the next claimant has less. */
         boolean insistsOnBackup() {
-            return isClaiming && lastedNanos() < PATIENCE_NANOS / 2;
+            return lastedNanos("backup") < PATIENCE_NANOS / 2;
         }
 
         void throwIfRecent(IOException ofBackup) throws IOException {
@@ -88,11 +94,8 @@ final class TransientStorage {
             }
         }
 
-        private long lastedNanos() {
-            if (firstNanos == null) {
-                firstNanos = nowNanos;
-            }
-            return nowNanos - firstNanos;
+        private long lastedNanos(String kind) {
+            return nowNanos - firstNanos.computeIfAbsent(kind, any -> nowNanos);
         }
     }
 
@@ -228,11 +231,7 @@ final class TransientStorage {
         ClusterRecord.Saved last = former.backup();
         try {
             return former.isWhole()
-                    && (last == null
-                            || Objects.requireNonNull(backups)
-                                    .headOf(last.file())
-                                    .missing()
-                                    .isEmpty());
+                    && (last == null || watched().headOf(last.file()).missing().isEmpty());
         } catch (IOException reportedByTheBuild) {
             return false;
         }
@@ -269,13 +268,19 @@ final class TransientStorage {
         }
     }
 
+    /** Returns the backups for work that may leave some out, but must not hang. */
+    private TransientBackups watched() {
+        return Objects.requireNonNull(backups).insisting(() -> false);
+    }
+
     private TransientBackups toContinueFrom() {
-        return Objects.requireNonNull(backups).insisting(readErrors::insistsOnBackup);
+        TransientBackups all = Objects.requireNonNull(backups);
+        return readErrors.isClaiming ? all.insisting(readErrors::insistsOnBackup) : all;
     }
 
     /**
-     * Saves the closed log of the store for a claim that is slow or has failed. A replica that has
-     * less claims after its turn, and then continues from that backup.
+     * Saves the closed log of the store for the next claimant. That may have less, or have set its
+     * replica aside for a cluster that this node has won and then taken with it.
      */
     void leaveStore(Claim claim, String node) {
         ClusterRecord former = claim.former();
@@ -302,7 +307,9 @@ final class TransientStorage {
                         .freeze(files, meta -> files.snapshots().open(meta).chunks());
                 Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
                 Backup.Head head = new Backup.Head(own.clusterId(), node, now, false, GroupLogs.foundedIn(store));
-                left = save(new Backup(head, List.of(state)), false, own.clusterId(), bytes -> {}) == null ? left : end;
+                left = save(watched(), new Backup(head, List.of(state)), false, own.clusterId(), bytes -> {}) == null
+                        ? left
+                        : end;
             }
             return end.equals(left);
         }
@@ -326,6 +333,7 @@ final class TransientStorage {
     private Built fromReplica(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
             throws IOException {
         GenerationNote before = directory.note();
+        leaveStore(claim, self.node());
         LatestBackup backup = groupsOfBackup(claim);
         ClusterRecovery.Recovered done =
                 recover(claim, self, new ClusterRecovery.Sources(backup, groups, true, readErrors::isFatal));
@@ -515,12 +523,16 @@ final class TransientStorage {
     /** Stores the last backup of this node. Returns null if that has failed. */
     @Nullable
     Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) {
+        return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+    }
+
+    private @Nullable Written save(
+            TransientBackups all, Backup last, boolean isFinal, long recorded, LongConsumer progress) {
         if (isFinal) {
             LOG.info(
                     "writing the final backup, which is lost if this process ends first: revision={}", last.revision());
         }
         try {
-            TransientBackups all = Objects.requireNonNull(backups);
             all.refuseIfForeign(last, recorded);
             Written written = all.save(last, progress);
             if (!isFinal) {
