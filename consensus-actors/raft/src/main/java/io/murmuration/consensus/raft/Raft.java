@@ -101,9 +101,9 @@ public final class Raft {
         transfer.reset();
     }
 
-    /** Returns whether the group waits for a disk that hangs, as no other voter can take over. */
+    /** Returns whether a write has had no answer for much longer than a stall takes. */
     public boolean diskHangs() {
-        return diskStallDetector.hangs() && replica.isOnlyVoter();
+        return diskStallDetector.hangs();
     }
 
     /** Handles a tick. */

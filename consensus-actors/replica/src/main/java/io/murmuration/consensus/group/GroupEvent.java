@@ -96,8 +96,8 @@ public sealed interface GroupEvent {
     record DecommissionRequested(long origin, long id) implements GroupEvent {}
 
     /**
-     * The log waits for space, or that of the only voter for a write that hangs. The replica
-     * refuses requests until {@link DiskFreed}.
+     * The log waits for space, or for a write that hangs. The replica refuses requests until
+     * {@link DiskFreed}.
      */
     record DiskFull(String why) implements GroupEvent {
 

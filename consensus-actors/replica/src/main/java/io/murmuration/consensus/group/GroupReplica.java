@@ -625,7 +625,7 @@ public final class GroupReplica {
                     // A majority has responded recently.
                 }
             }
-            requestDispatcher.sessions.quorum(!quorum.isInDoubt());
+            requestDispatcher.sessions.quorum(!quorum.isInDoubt() && !diskFull);
             context.gate.tick();
             requestDispatcher.localReads.tick();
             snapshots.tick();
@@ -688,7 +688,7 @@ public final class GroupReplica {
         if (quorum.confirmed()) {
             effects.publish(new GroupEvent.QuorumRegained(lostTicks * settings.tickNanos()));
         }
-        requestDispatcher.sessions.quorum(true);
+        requestDispatcher.sessions.quorum(!diskFull);
     }
 
     private void announceLeader() {
@@ -848,7 +848,7 @@ public final class GroupReplica {
         return !ahead.isEmpty() && ahead.stream().allMatch(this::isOnlyVoter);
     }
 
-    private boolean isOnlyVoter() {
+    public boolean isOnlyVoter() {
         return isOnlyVoter(raft().configuration());
     }
 

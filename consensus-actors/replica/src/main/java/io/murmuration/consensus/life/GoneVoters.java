@@ -256,9 +256,12 @@ public final class GoneVoters {
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Free space on the disks; the voters then go on by themselves";
         } else if (gone.stream().anyMatch(voter -> fateOf(voter).equals(HANGS))) {
-            return "the only voter of the store cannot write (" + String.join(", ", each)
-                    + "). Repair that disk; nothing is lost then." + " Otherwise stop that node, and "
-                    + (help == Help.LEASE ? "the others continue the store" : "run " + COMMAND + " at another");
+            String byLease = voters.size() == 1
+                    ? "stop that node, and the others continue the store"
+                    : "the store continues by itself";
+            return "the store has no majority that can write (" + String.join(", ", each)
+                    + "). Repair the disk; nothing is lost then. Otherwise "
+                    + (help == Help.LEASE ? byLease : "stop that node, and run " + COMMAND + " at another");
         }
         if (help == Help.NONE && seemsReplaced()) {
             return "cluster " + Long.toHexString(cluster) + " has no majority (" + String.join(", ", each)

@@ -45,6 +45,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
 
         /** The disk is full. Appends wait until a {@link #look} finds space for them. */
         default void waits(DiskFullException reason) {}
+
+        /** A {@link #writeHere} has taken many seconds, which its thread cannot report. */
+        default void blocks() {}
     }
 
     /** If writes take longer than this, they are left to the log's thread. */
@@ -58,6 +61,8 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
 
     /** The same while the caller serves reads, each of which would wait for the write. */
     private static final long HERE_BYTES_MAX_BESIDE_READS = 4 << 10;
+
+    private static final long BLOCKED_MILLIS = 10_000;
 
     private record Queued(StorageAppend append, long bytes, long takenNanos) {}
 
@@ -79,6 +84,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
 
     /** Appends that the log has accepted, and for which the disk had no space. */
     private final List<Queued> unsynced = new ArrayList<>();
+
+    /** When the present {@link #writeHere} began; 0 if there is none, or it was reported. */
+    private volatile long hereNanos;
 
     private boolean retrying;
     private volatile DiskSpace space = DiskSpace.UNLIMITED;
@@ -171,6 +179,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try {
             long takenNanos = clock.getAsLong();
+            hereNanos = takenNanos | 1;
             List<Queued> batch = new ArrayList<>(appends.size());
             for (int i = 0; i < appends.size(); i++) {
                 batch.add(new Queued(appends.get(i), 0, takenNanos));
@@ -181,6 +190,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         } catch (RuntimeException | OutOfMemoryError e) {
             fail(bug(e));
         } finally {
+            hereNanos = 0;
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -426,7 +436,14 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         synchronized (monitor) {
             while (!work.getAsBoolean() && !closing && failure == null) {
                 try {
-                    monitor.wait();
+                    long begunNanos = hereNanos;
+                    monitor.wait(BLOCKED_MILLIS);
+                    if (begunNanos != 0
+                            && begunNanos == hereNanos
+                            && clock.getAsLong() - begunNanos >= BLOCKED_MILLIS * 1_000_000) {
+                        hereNanos = 0;
+                        listener.blocks();
+                    }
                 } catch (InterruptedException e) {
                     // cannot happen, since these threads ignore interrupts; the loop checks again
                 }

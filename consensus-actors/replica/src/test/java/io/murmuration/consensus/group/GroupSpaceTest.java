@@ -67,6 +67,38 @@ class GroupSpaceTest {
     }
 
     @Test
+    void theTimeInWhichItRefusesKeepAlivesCountsTowardsNoTtl() {
+        Cluster cluster = cluster(1, 100, 0);
+        Node only = cluster.leader();
+        assertThat(cluster.open(only, 5, 1_000)).isInstanceOf(Response.Done.class);
+        only.diskStalls = true;
+        only.ask(cluster.command(0, 0, 1));
+
+        for (int i = 0; i < 200; i++) {
+            cluster.ticks(5);
+            only.ask(new Request.KeepAlive(cluster.nextId(), new long[] {5}));
+        }
+        only.diskStalls = false;
+        cluster.ticks(2);
+
+        assertThat(cluster.add(only, 5, 1, 1)).isInstanceOf(Response.Done.class);
+    }
+
+    @Test
+    void aVoterWhoseDiskHangsNoLongerAnswersAsPartOfAMajority() {
+        Cluster cluster = cluster(3, 100, 0);
+        Node hanging = cluster.follower();
+        hanging.diskStalls = true;
+        add(cluster, 1);
+
+        cluster.ticks(610);
+
+        assertThat(cluster.ask(hanging, new Request.DescribeGroup(cluster.nextId()))
+                        .toString())
+                .contains("its disk does not answer");
+    }
+
+    @Test
     void aReplicaThatWaitsForItsFirstSnapshotIsNoVoter() {
         assertThat(cluster(1, 100, 0).newcomer(2).replica.status().role()).isEqualTo("learner");
     }

@@ -300,6 +300,13 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             }
 
             @Override
+            public void blocks() {
+                LOG.error(
+                        "the replicas of this node wait for a write that its disk does not answer: group={}",
+                        settings.group());
+            }
+
+            @Override
             public void waits(DiskFullException reason) {
                 self.tell(new LogWaits(String.valueOf(reason.getMessage())));
             }
@@ -739,12 +746,20 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         writing.add(logWaits ? () -> {} : parts.environment().writing());
         if (!inlineAppends.isEmpty()) {
             inlineAppends.add(append);
-        } else if (hasSynced && waitingAppends.isEmpty() && log.isQuiet()) {
+        } else if (hasSynced && waitingAppends.isEmpty() && mayWriteHere()) {
             inlineAppends.add(append);
             parts.transport().afterSending(afterSending);
         } else {
             offer(append);
         }
+    }
+
+    /**
+     * A write that hangs on this thread freezes the node. The others then replace it, which costs
+     * writes if it is the only voter of a transient cluster.
+     */
+    private boolean mayWriteHere() {
+        return log.isQuiet() && !(parts.settings().isTransient() && replica.isOnlyVoter());
     }
 
     /** Writes the appends of this batch on this thread, if that is the fastest way. */

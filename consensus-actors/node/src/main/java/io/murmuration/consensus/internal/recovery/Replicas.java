@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * Asks single nodes, and waits for time to pass.
@@ -24,28 +25,31 @@ import java.util.function.LongFunction;
  */
 record Replicas(GroupClient store, Executor node) {
 
+    /** Comes before the reason of a replica. A failure may also name those of others. */
+    private static final String REFUSAL = ": this replica has stopped, ask another one: ";
+
     /** What the nodes have answered, or why they have not, by their endpoints. */
     record Replies(Map<String, Response> responses, Map<String, CoordinationException> failures) {
 
         /** Returns the endpoints at which no process listens. */
         List<String> refused() {
-            return failedWith(ClientCore.PORT_REFUSES);
+            return failedWith(any -> ClientCore.PORT_REFUSES);
         }
 
         /** Returns the endpoints whose replicas wait for space. */
         List<String> full() {
-            return failedWith(GroupEvent.DiskFull.WORDS);
+            return failedWith(endpoint -> endpoint + REFUSAL + GroupEvent.DiskFull.WORDS);
         }
 
         /** Returns the endpoints whose replicas wait for a write that hangs. */
         List<String> hanging() {
-            return failedWith(GroupEvent.DiskFull.HANGS);
+            return failedWith(endpoint -> endpoint + REFUSAL + GroupEvent.DiskFull.HANGS);
         }
 
-        private List<String> failedWith(String words) {
+        private List<String> failedWith(UnaryOperator<String> words) {
             return failures.entrySet().stream()
                     .filter(failure ->
-                            String.valueOf(failure.getValue().getMessage()).contains(words))
+                            String.valueOf(failure.getValue().getMessage()).contains(words.apply(failure.getKey())))
                     .map(Map.Entry::getKey)
                     .toList();
         }
