@@ -225,6 +225,9 @@ abstract sealed class Call {
 
         private static final int DECOMMISSION_FACTOR = 8;
 
+        /** On a slow line, a second try would only queue the same large answer again. */
+        private static final int PART_FACTOR = 32;
+
         private final Request request;
 
         /** The session of this client that the call opens, if any. */
@@ -244,6 +247,9 @@ abstract sealed class Call {
         /** A node answers only when its replicas are removed, which may need several changes. */
         @Override
         long timeoutNanos(long usualNanos) {
+            if (request instanceof Request.CopyState copy && copy.offset() > 0) {
+                return PART_FACTOR * usualNanos;
+            }
             return request instanceof Request.Decommission ? DECOMMISSION_FACTOR * usualNanos : usualNanos;
         }
 

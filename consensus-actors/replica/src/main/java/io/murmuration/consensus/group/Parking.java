@@ -32,10 +32,10 @@ public record Parking(
     public static final Parking NONE = new Parking(0, 0, 0, ReplicaSet.EMPTY, Log.NONE, 0, List.of());
 
     /** More than the terms that a log which was not given may have beyond the best one. */
-    private static final long TERMS = 1_000;
+    public static final long TERMS = 1_000;
 
     /** The same for entries. A replica that still runs with such a log thus gets a snapshot. */
-    private static final long ENTRIES = 1L << 24;
+    public static final long ENTRIES = 1L << 24;
 
     /** Stands in the place of a set's size where an offer begins. */
     private static final long OFFER = -1;
@@ -43,9 +43,9 @@ public record Parking(
     /**
      * A log that stays on its node.
      *
-     * @param node its replica of the store
+     * @param endpoint of that node, which may have no replica of the store any more
      */
-    public record Offer(long node, Log log) {}
+    public record Offer(String endpoint, Log log) {}
 
     /**
      * The end of a log.
@@ -96,7 +96,7 @@ public record Parking(
     /** Returns the offered logs that would win an election among the stopped replicas. */
     public List<Offer> electable() {
         return offers.stream()
-                .filter(each -> !isParked() && !best.isAheadOf(each.log()) && wins(each.log()))
+                .filter(each -> !replaces(each.log()) && !best.isAheadOf(each.log()) && wins(each.log()))
                 .toList();
     }
 
@@ -134,11 +134,12 @@ public record Parking(
     }
 
     /**
-     * Returns whether a recovery leaves out the most advanced log that it has reached. One from
-     * before the group was taken is still better than none.
+     * Returns whether a recovery leaves out the most advanced log that it has reached. An offered
+     * one counts until its group has had a leader, as the copy may not be among the logs yet.
      */
     public boolean excludes(Log log) {
-        return replaces(log) && (isParked() || log.term() == term);
+        boolean isCopied = !isParked() && log.term() < term && offered().anyMatch(each -> !each.isAheadOf(log));
+        return replaces(log) && !isCopied;
     }
 
     /** Returns whether it helps to give this log. */
@@ -186,7 +187,12 @@ public record Parking(
         return new Parking(cluster, nextTerm(), replica, ReplicaSet.EMPTY, Log.NONE, 0, List.of());
     }
 
-    /** Returns numbers of 8 bytes. Each set has its size first. */
+    /** Does the same for the copy of an offered log. */
+    public Parking takenBy(long replica, Offer offer) {
+        return with(offer.log(), 0).takenBy(replica).with(offer);
+    }
+
+    /** Returns numbers of 8 bytes. Each set and each text has its size first. */
     public byte[] encode() {
         List<Long> numbers = new ArrayList<>(
                 List.of(cluster, term, founder, (long) parts, best.replica(), best.term(), best.index()));
@@ -194,7 +200,9 @@ public record Parking(
         best.voters().forEach(each -> add(each, numbers));
         for (Offer offer : offers) {
             Log log = offer.log();
-            numbers.addAll(List.of(OFFER, offer.node(), log.replica(), log.term(), log.index()));
+            numbers.addAll(List.of(OFFER, log.replica(), log.term(), log.index(), (long)
+                    offer.endpoint().length()));
+            offer.endpoint().chars().asLongStream().forEach(numbers::add);
             log.voters().forEach(each -> add(each, numbers));
         }
         ByteBuffer out = ByteBuffer.allocate(numbers.size() * Long.BYTES);
@@ -215,7 +223,9 @@ public record Parking(
         List<Offer> offers = new ArrayList<>();
         while (in.hasRemaining()) {
             long[] offer = numbers(in, 5);
-            offers.add(new Offer(offer[1], new Log(offer[2], offer[3], offer[4], sets(in))));
+            StringBuilder endpoint = new StringBuilder();
+            Arrays.stream(numbers(in, offer[4])).forEach(each -> endpoint.append((char) each));
+            offers.add(new Offer(endpoint.toString(), new Log(offer[1], offer[2], offer[3], sets(in))));
         }
         return new Parking(head[0], head[1], head[2], given, best, (int) head[3], List.copyOf(offers));
     }

@@ -769,7 +769,7 @@ public final class NodeDirectory implements AutoCloseable {
     /** Moves the logs first: the identity must not be missing while they are still there. */
     private String moveAside() throws IOException {
         String into = nextAside();
-        for (String folder : List.of(GROUPS, NODE)) {
+        for (String folder : List.of(COPY, GROUPS, NODE)) {
             if (place.has(folder)) {
                 place.move(folder, into);
             }

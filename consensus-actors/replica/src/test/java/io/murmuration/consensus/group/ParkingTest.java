@@ -83,8 +83,8 @@ class ParkingTest {
 
     @Test
     void anOfferedLogNeedsAMajorityThatHasNoMore() {
-        Parking.Offer behind = new Parking.Offer(11, log(1, 1, 8, THREE));
-        Parking.Offer ahead = new Parking.Offer(12, log(2, 1, 9, THREE));
+        Parking.Offer behind = new Parking.Offer("node:11", log(1, 1, 8, THREE));
+        Parking.Offer ahead = new Parking.Offer("node:12", log(2, 1, 9, THREE));
         Parking both = Parking.decode(EMPTY.with(behind).with(ahead).encode());
 
         assertThat(both.electable()).containsExactly(ahead);
@@ -95,17 +95,20 @@ class ParkingTest {
         assertThat(both.with(ahead.log(), 1).electable())
                 .as("behind a given one")
                 .isEmpty();
-        assertThat(both.with(new Parking.Offer(13, log(3, 1, 7, THREE))).electable())
+        assertThat(both.with(new Parking.Offer("node:13", log(3, 1, 7, THREE))).electable())
                 .containsExactly(behind, ahead);
     }
 
     @Test
-    void aRecoveryTakesAnOutdatedLogButNoneThatMayBeIncomplete() {
-        Parking parked = EMPTY.with(log(1, 4, 9, ReplicaSet.of(1)), 1);
+    void aRecoveryTakesAnOfferedLogUntilItsCopyHasHadALeader() {
+        Parking.Offer offer = new Parking.Offer("node:11", log(1, 4, 9, ReplicaSet.of(1)));
+        Parking taken = EMPTY.with(offer).takenBy(8, offer);
 
-        assertThat(parked.excludes(log(1, 4, 9))).isTrue();
-        assertThat(parked.takenBy(8).excludes(log(1, 4, 9))).isFalse();
-        assertThat(parked.takenBy(8).excludes(log(9, parked.nextTerm(), 99))).isTrue();
+        assertThat(taken.electable()).isEmpty();
+        assertThat(taken.replaces(offer.log())).isTrue();
+        assertThat(taken.excludes(offer.log())).isFalse();
+        assertThat(taken.excludes(log(2, 4, 8))).isTrue();
+        assertThat(taken.withoutLogs().excludes(offer.log())).isTrue();
     }
 
     @Test

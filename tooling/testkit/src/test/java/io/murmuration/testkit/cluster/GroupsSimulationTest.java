@@ -128,6 +128,18 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims(), false, Run::overtakeClaim);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void anInstanceThatStopsHandsItsGroupOverBesideAFullStore(long seed) {
+        play(seed, withQuickClaims() + "\nstore.quota = 1 MiB", false, Run::stopBesideFullStore);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void theStoreOutlivesAWinnerThatIsLostRightAfterItsClaim(long seed) {
+        play(seed, withQuickClaims(), false, Run::loseWinner);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -207,6 +219,61 @@ class GroupsSimulationTest {
             assertThat(acknowledged).isGreaterThan(1);
         }
 
+        private List<Instance> threeVoters() {
+            platform.start(1);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            return new ArrayList<>(platform.running);
+        }
+
+        /** All may crash while the heir has only a copy, from which it must then claim. */
+        void stopBesideFullStore() throws ReflectiveOperationException {
+            List<Instance> others = threeVoters();
+            Instance first = others.remove(random.nextInt(3));
+            platform.start(1);
+            run(first);
+            write(first);
+            fillStore(first);
+            if (random.nextBoolean()) {
+                note("idle", List.of(first));
+                platform.crash(List.of(first));
+                first = platform.restart(first);
+                settle();
+            }
+            CompletionStage<?> stopped = first.process.leave();
+            platform.pass(Duration.ofSeconds(17));
+            Instance heir = others.get(0);
+            Map<?, ?> folders = ReadErrors.folders(heir.disk);
+            run(heir);
+            platform.awaitExactly(() -> folders.containsKey(COPY));
+            if (random.nextBoolean()) {
+                note("crash", platform.running);
+                platform.crash(platform.running);
+                run(platform.restart(heir));
+                platform.pass(UNTIL_GIVEN);
+            } else {
+                platform.await(stopped);
+                platform.crash(List.of(first));
+            }
+            platform.await("the group answers", () -> reads(platform.running.get(0)));
+        }
+
+        void loseWinner() {
+            List<Instance> lost = threeVoters();
+            Instance winner = lost.remove(random.nextInt(3));
+            Instance spare = platform.start(1).get(0);
+            platform.pass(UNTIL_GIVEN);
+            platform.await(spare.coordination.kv().put("kept", "1"));
+            platform.pass(Duration.ofSeconds(1));
+            platform.crash(lost);
+            platform.awaitExactly(() -> !ArbiterTest.status(winner).loss().isEmpty());
+            platform.pass(Duration.ofMillis(random.nextInt(200)));
+            platform.crash(List.of(winner));
+            platform.pass(UNTIL_GIVEN);
+            settle();
+            assertThat(platform.await(spare.coordination.kv().get("kept"))).isPresent();
+        }
+
         /** The copy is on its disk, and the store has not answered whether it counts. */
         void interruptCopy() throws ReflectiveOperationException {
             List<Instance> others = new ArrayList<>(platform.start(3));
@@ -217,15 +284,16 @@ class GroupsSimulationTest {
             platform.crash(List.of(first));
             Instance idle = platform.restart(first);
             Instance taker = others.get(0);
+            boolean isNamed = random.nextBoolean();
+            story.add(isNamed ? "the store names the copy" : "the store hears nothing");
+            ReadErrors.atCreation(taker.disk, COPY, () -> platform.cutOff(List.of(taker), !isNamed));
             run(taker);
             Map<?, ?> folders = ReadErrors.folders(taker.disk);
-            platform.pass(UNTIL_GIVEN.minusSeconds(1));
+            // The idle instance gives its log after 30 s.
+            platform.pass(Duration.ofSeconds(20));
             platform.awaitExactly(() -> folders.containsKey(COPY));
-            int[] steps = {random.nextInt(1 << random.nextInt(9))};
-            story.add(steps[0] + " steps after the copy");
-            platform.awaitExactly(() -> steps[0]-- <= 0);
-            note("crash", List.of(taker));
             platform.crash(List.of(taker));
+            platform.cutOff(List.of(taker), false);
             if (random.nextBoolean()) {
                 run(idle);
             }
@@ -244,6 +312,14 @@ class GroupsSimulationTest {
                 assertThat(acknowledged).isEqualTo(written);
                 assertThat(ReadErrors.folders(each.disk).get(COPY)).isNull();
             }
+            assertThat(platform.running.stream()
+                            .flatMap(each -> platform.await(each.coordination.stats()).replicas().stream())
+                            .map(each -> each.status())
+                            .filter(each -> each.group().equals("memo"))
+                            .map(each -> each.leader())
+                            .distinct())
+                    .as("leaders")
+                    .hasSize(1);
         }
 
         /** The store keeps its majority. The group may not, and its first voter may lag. */
@@ -322,10 +398,7 @@ class GroupsSimulationTest {
 
         /** The voters return from the first outage, and not from the second. */
         void failClaims() throws ReflectiveOperationException {
-            platform.start(1);
-            platform.start(2);
-            platform.await("three vote", () -> platform.voters().size() == 3);
-            List<Instance> others = new ArrayList<>(platform.running);
+            List<Instance> others = threeVoters();
             Instance survivor = others.remove(random.nextInt(3));
             run(survivor);
             write(survivor);
@@ -352,10 +425,7 @@ class GroupsSimulationTest {
 
         /** The store loses its majority while the disk with the only log of the group fails. */
         void failReads() throws ReflectiveOperationException {
-            platform.start(1);
-            platform.start(2);
-            platform.await("three vote", () -> platform.voters().size() == 3);
-            List<Instance> voters = List.copyOf(platform.running);
+            List<Instance> voters = threeVoters();
             Instance spare = platform.start(1).get(0);
             run(spare);
             write(spare);
@@ -382,10 +452,7 @@ class GroupsSimulationTest {
 
         /** The lost voters return while the survivor waits for the disk of another instance. */
         void overtakeClaim() throws ReflectiveOperationException {
-            platform.start(1);
-            platform.start(2);
-            platform.await("three vote", () -> platform.voters().size() == 3);
-            List<Instance> lost = new ArrayList<>(platform.running);
+            List<Instance> lost = threeVoters();
             Instance survivor = lost.remove(random.nextInt(3));
             Instance spare = platform.start(1).get(0);
             run(spare);

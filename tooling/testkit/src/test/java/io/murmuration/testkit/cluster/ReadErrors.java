@@ -4,8 +4,10 @@ import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.MemoryDisk;
 import java.lang.reflect.Field;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 
-/** A fault of a disk that {@link MemoryDirectory} does not offer to its users. */
+/** Faults of a disk that {@link MemoryDirectory} does not offer to its users. */
 final class ReadErrors {
 
     private ReadErrors() {}
@@ -22,6 +24,25 @@ final class ReadErrors {
     /** Returns a live view of the folders, by their names. */
     static Map<?, ?> folders(MemoryDirectory directory) throws ReflectiveOperationException {
         return (Map<?, ?>) field(field(directory, "place"), "folders");
+    }
+
+    /** Runs a fault as a folder is created. Work on files takes no time in which a test could. */
+    static void atCreation(MemoryDirectory directory, String folder, Runnable fault)
+            throws ReflectiveOperationException {
+        @SuppressWarnings("serial") // never stored
+        Map<Object, Object> watched = new TreeMap<>(folders(directory)) {
+            @Override
+            public Object computeIfAbsent(Object name, Function<? super Object, ?> create) {
+                if (name.equals(folder) && !containsKey(name)) {
+                    fault.run();
+                }
+                return super.computeIfAbsent(name, create);
+            }
+        };
+        Object place = field(directory, "place");
+        Field folders = place.getClass().getDeclaredField("folders");
+        folders.setAccessible(true);
+        folders.set(place, watched);
     }
 
     private static <K, V> Runnable hide(Map<K, V> files) {

@@ -97,6 +97,9 @@ final class ApplicationGroups {
     /** Whether the node has taken the last state of its groups, and starts none any more. */
     private boolean ended;
 
+    /** Whether it gives those states, each of which it keeps until that is done. */
+    private boolean isLast;
+
     /** Whether another node copies the logs, to build the next cluster. */
     private boolean isPaused;
 
@@ -421,7 +424,7 @@ final class ApplicationGroups {
         if (parking.isParked() || parking.term() != term) {
             restart(each);
         } else if (!parking.electable().isEmpty() && looks % LOOKS_UNTIL_GIVEN == 1 && busy.add(each.name)) {
-            handover.take(found, () -> mayTake() && !each.hearsLeader()).thenAccept(hasCopy -> {
+            handover.take(each.name, () -> mayTake() && !each.hearsLeader()).thenAccept(hasCopy -> {
                 busy.remove(each.name);
                 if (hasCopy) {
                     restart(each);
@@ -472,7 +475,7 @@ final class ApplicationGroups {
                                     && !found.parking().electable().isEmpty()
                                     && host.hosted(each.name) == null
                                     && busy.add(each.name)) {
-                                handover.take(found, this::mayTake).thenRun(() -> {
+                                handover.take(each.name, this::mayTake).thenRun(() -> {
                                     busy.remove(each.name);
                                     restart(each);
                                 });
@@ -624,6 +627,7 @@ final class ApplicationGroups {
     }
 
     private CompletionStage<Boolean> giveUntilDone(State state) {
+        isLast = true;
         return give(state).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {
@@ -791,8 +795,8 @@ final class ApplicationGroups {
         boolean isFull = cause instanceof CoordinationException refused && refused.reason() == Reason.QUOTA;
         return notGiven(state.group(), cause)
                 .thenComposeAsync(
-                        tidied -> isFull && host.hosted(state.group()) == null
-                                ? handover.offer(state.group(), state.log()).handle((offered, failure) -> false)
+                        tidied -> isFull
+                                ? handover.offer(state, isLast).handle((offered, failure) -> false)
                                 : CompletableFuture.completedStage(false),
                         actor);
     }

@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.log.DamagedLogException;
@@ -47,7 +48,13 @@ public final class FormerLogs {
     }
 
     /** A log, or a folder that may have some and cannot be listed. Opening that one throws. */
-    private record Found(String group, boolean isAside, Supplier<Disk> disk) {}
+    private record Found(String group, Place place, Supplier<Disk> disk) {}
+
+    private enum Place {
+        GROUPS,
+        ASIDE,
+        COPIES
+    }
 
     /**
      * Reads them for this node.
@@ -59,7 +66,7 @@ public final class FormerLogs {
             try {
                 read(each, any -> false).values().forEach(groups::offer);
             } catch (RuntimeException e) {
-                if (!(each.isAside() && e instanceof DamagedLogException) && isFatal.test(e)) {
+                if (!(each.place() != Place.GROUPS && e instanceof DamagedLogException) && isFatal.test(e)) {
                     throw e;
                 }
                 log(e);
@@ -90,13 +97,18 @@ public final class FormerLogs {
         List<Found> found = new ArrayList<>();
         try {
             if (directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
-                directory.groups().forEach(group -> found.add(new Found(group, false, () -> directory.logDisk(group))));
+                directory
+                        .groups()
+                        .forEach(group -> found.add(new Found(group, Place.GROUPS, () -> directory.logDisk(group))));
+                directory
+                        .copies()
+                        .forEach(group -> found.add(new Found(group, Place.COPIES, () -> directory.copyDisk(group))));
             }
         } catch (LogException e) {
             found.add(unlisted(e));
         }
         try {
-            directory.forEachLogAside((group, disk) -> found.add(new Found(group, true, disk)));
+            directory.forEachLogAside((group, disk) -> found.add(new Found(group, Place.ASIDE, disk)));
         } catch (LogException e) {
             found.add(unlisted(e));
         }
@@ -105,7 +117,7 @@ public final class FormerLogs {
     }
 
     private static Found unlisted(LogException failure) {
-        return new Found("", false, () -> {
+        return new Found("", Place.GROUPS, () -> {
             throw failure;
         });
     }
@@ -116,14 +128,14 @@ public final class FormerLogs {
         try {
             return watched.await(
                     found.disk(),
-                    disk -> read(found.group(), disk, isRead),
+                    disk -> read(found, disk, isRead),
                     late -> late.values().forEach(each -> each.parts().clear()));
         } finally {
             patienceSeconds = watched.isGivenUp() ? AFTER_HANG_SECONDS : patienceSeconds;
         }
     }
 
-    private Map<String, FormerGroups.Copy> read(String group, Disk disk, Predicate<String> isRead) {
+    private Map<String, FormerGroups.Copy> read(Found found, Disk disk, Predicate<String> isRead) {
         if (!GroupLogs.hasLog(disk)) {
             return Map.of();
         }
@@ -136,8 +148,12 @@ public final class FormerLogs {
             SnapshotMeta snapshot = log.snapshot();
             if (snapshot != null) {
                 FormerGroups one = new FormerGroups(List.of(), logs.directory().folder());
+                FrozenGroup state = GroupLogs.freeze(found.group(), log, snapshot);
                 one.offer(
-                        GroupLogs.freeze(group, log, snapshot), cluster, identity.replicaId(), "the log of this node");
+                        found.place() == Place.COPIES ? GroupLogs.asOffered(state) : state,
+                        cluster,
+                        identity.replicaId(),
+                        "the log of this node");
                 return Map.of(key, one.all().get(0));
             }
             return Map.of();

@@ -296,8 +296,11 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         return self.replica();
     }
 
-    /** Creates such a log apart from the present one, until {@link #settleCopy}. */
-    long copy(FrozenGroup state, long cluster, ReplicaAddress node) {
+    /** Creates such a log of an offered one, apart from the others until {@link #settleCopy}. */
+    long copy(String group, Parking.Log end, Spool parts, long cluster, ReplicaAddress node) {
+        long snapshotIndex = end.index() - GroupImage.countEntries(GroupImage.chunks(parts));
+        FrozenGroup state = new FrozenGroup(
+                group, snapshotIndex + Parking.ENTRIES, end.term() + Parking.TERMS, 0, GroupImage.chunks(parts));
         NewCluster copies = new NewCluster(cluster, directory::copyDisk, settings);
         ReplicaAddress self = new ReplicaAddress(copies.drawId(), node.node(), node.endpoint(), node.level());
         SnapshotMeta start = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);
@@ -308,6 +311,16 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             directory.deleteCopy(state.group());
             throw e;
         }
+    }
+
+    /** Returns a copy at the position of the offered log, as its group may have gone on there. */
+    static FrozenGroup asOffered(FrozenGroup copy) {
+        return new FrozenGroup(
+                copy.group(),
+                copy.index() - Parking.ENTRIES,
+                copy.term() - Parking.TERMS,
+                copy.version(),
+                copy.content());
     }
 
     /** Uses the copy if its replica has taken the group, and returns whether it has. */

@@ -5,8 +5,6 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -36,7 +34,7 @@ final class LogHandover {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
 
     /** The parts of a log are freed when nobody has asked for one for so long. */
-    private static final Duration KEPT = Duration.ofSeconds(15);
+    private static final Duration KEPT = Duration.ofSeconds(30);
 
     /** A log that this node offers. */
     private final class Own {
@@ -86,6 +84,9 @@ final class LogHandover {
     /** By the ids of their groups. */
     private final Map<Long, Own> offered = new TreeMap<>();
 
+    /** Logs are copied one after the other, as they share the line and the heap. */
+    private CompletionStage<Boolean> lastCopy = CompletableFuture.completedStage(false);
+
     LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor) {
         this.host = host;
         this.groups = groups;
@@ -93,10 +94,18 @@ final class LogHandover {
         this.actor = actor;
     }
 
-    /** Offers the closed log of a group. */
-    CompletionStage<ParkedGroup> offer(String name, Parking.Log log) {
-        Parking.Offer offer = new Parking.Offer(host.replicaId(), log);
-        offered.merge(GroupId.of(name), new Own(name, log), (old, next) -> old.log.equals(log) ? old : next);
+    /**
+     * Offers the log of a replica that acknowledges nothing more.
+     *
+     * @param isKept whether the caller keeps the parts. Otherwise they are read again when needed
+     */
+    CompletionStage<ParkedGroup> offer(State state, boolean isKept) {
+        String name = state.group();
+        Parking.Log log = state.log();
+        Parking.Offer offer = new Parking.Offer(host.self(log.replica()).endpoint(), log);
+        Own own = new Own(name, log);
+        own.reading = isKept ? CompletableFuture.completedFuture(state) : null;
+        offered.merge(GroupId.of(name), own, (old, next) -> !isKept && old.log.equals(log) ? old : next);
         // Only an existing key lets the next start fence an offer that is still under way.
         return groups.inStore(name)
                 .thenCompose(found -> found.revision() != 0
@@ -104,6 +113,10 @@ final class LogHandover {
                                 && !found.parking().offers().contains(offer)
                         ? found.set(groups.kv(), found.parking().with(offer))
                         : CompletableFuture.completedStage(found));
+    }
+
+    boolean offers(long group) {
+        return !offered.isEmpty() && offered.containsKey(group);
     }
 
     /** The log is about to be opened. */
@@ -132,7 +145,16 @@ final class LogHandover {
      * Copies one of the logs from which the group may continue, and asks the store to name the
      * copy. Completes in the actor, with whether there is a copy to {@link #settle}.
      */
-    CompletionStage<Boolean> take(ParkedGroup found, BooleanSupplier isNeeded) {
+    CompletionStage<Boolean> take(String name, BooleanSupplier isNeeded) {
+        lastCopy = lastCopy.thenCompose(before -> !isNeeded.getAsBoolean()
+                        ? CompletableFuture.completedStage(false)
+                        : groups.inStore(name).thenComposeAsync(found -> take(found, isNeeded), actor))
+                .exceptionallyAsync(
+                        failure -> notCopied(name, GroupClient.causeOf(failure).getMessage()), actor);
+        return lastCopy;
+    }
+
+    private CompletionStage<Boolean> take(ParkedGroup found, BooleanSupplier isNeeded) {
         CompletionStage<Boolean> all = CompletableFuture.completedStage(false);
         for (Parking.Offer offer : found.parking().electable()) {
             all = all.thenCompose(
@@ -143,18 +165,12 @@ final class LogHandover {
 
     private CompletionStage<Boolean> take(ParkedGroup found, Parking.Offer offer, BooleanSupplier isNeeded) {
         String name = found.name();
-        String endpoint = host.located.get(offer.node());
-        if (endpoint == null) {
-            return CompletableFuture.completedStage(notCopied(name, "the node that offers it is away"));
-        }
-        Parking from = found.parking().with(offer.log(), 0);
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
         Spool parts = new Spool(logs.directory().folder());
-        return new OfferedLog(host.calls(name), endpoint, offer.log(), actor, isNeeded)
+        return new OfferedLog(host.calls(name), offer.endpoint(), offer.log(), actor, isNeeded)
                 .copyTo(parts)
-                .thenApply(all -> new FrozenGroup(name, from.nextIndex(), from.nextTerm(), 0, GroupImage.chunks(all)))
-                .thenCompose(state -> groups.withLog(name, () -> logs.copy(state, cluster, self)))
+                .thenCompose(all -> groups.withLog(name, () -> logs.copy(name, offer.log(), all, cluster, self)))
                 .whenComplete((replica, failure) -> parts.clear())
                 .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
                 .handleAsync(
@@ -166,8 +182,7 @@ final class LogHandover {
     private CompletionStage<ParkedGroup> elect(String name, Parking.Offer offer, long replica) {
         return groups.inStore(name)
                 .thenCompose(now -> now.parking().electable().contains(offer)
-                        ? now.set(
-                                groups.kv(), now.parking().with(offer.log(), 0).takenBy(replica))
+                        ? now.set(groups.kv(), now.parking().takenBy(replica, offer))
                         : CompletableFuture.completedStage(now));
     }
 

@@ -12,19 +12,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies a log from the node that {@linkplain Parking offers} it.
  *
  * <pre>
- *   request   CopyState for the group: the replica of the log, and a part from 0
+ *   request   CopyState for the group: the replica of the log, and a part from 1
  *   answer    empty while the log is read, and then   8 term   8 index   8 bytes of all   part
  * </pre>
  */
 final class OfferedLog {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
     private static final int HEAD_BYTES = 3 * Long.BYTES;
     private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration ANSWER = Duration.ofSeconds(15);
+
+    /** Other offers get their turn then. The node goes on reading, and is asked again later. */
+    private static final int MOST_PAUSES = 50;
 
     private final GroupClient group;
     private final String endpoint;
@@ -36,9 +43,11 @@ final class OfferedLog {
     /** 0 before the first part. A replica that has run may have the same end, and other parts. */
     private long bytes;
 
+    private int pauses;
+
     /** @param isNeeded is asked in the actor, after each answer */
     OfferedLog(GroupClient group, String endpoint, Parking.Log log, Executor actor, BooleanSupplier isNeeded) {
-        this.group = group;
+        this.group = group.within(ANSWER);
         this.endpoint = endpoint;
         this.log = log;
         this.actor = actor;
@@ -47,7 +56,7 @@ final class OfferedLog {
 
     /** Returns the answer with one part of a log. */
     static byte[] answer(State state, long number) {
-        byte[] part = state.parts().get(Math.toIntExact(number));
+        byte[] part = state.parts().get(Math.toIntExact(number - 1));
         return ByteBuffer.allocate(HEAD_BYTES + part.length)
                 .putLong(state.log().term())
                 .putLong(state.log().index())
@@ -58,7 +67,7 @@ final class OfferedLog {
 
     /** Adds the parts that are missing, and completes in the actor. */
     CompletionStage<Spool> copyTo(Spool parts) {
-        int next = parts.size();
+        int next = parts.size() + 1;
         group.body(
                         (core, deadline, now) -> core.askAt(
                                 endpoint, id -> new Request.CopyState(id, log.replica(), next), deadline, now),
@@ -76,6 +85,8 @@ final class OfferedLog {
     private void take(byte[] answer, Spool parts) {
         if (!isNeeded.getAsBoolean()) {
             throw new IllegalStateException("this node no longer waits for the log");
+        } else if (answer.length == 0 && ++pauses > MOST_PAUSES) {
+            throw new IllegalStateException("the node at " + endpoint + " still reads it from its disk");
         } else if (answer.length == 0) {
             group.timing().after(PAUSE, () -> copyTo(parts));
             return;
@@ -85,6 +96,9 @@ final class OfferedLog {
         long all = head.getLong();
         if (!isOffered || (bytes != 0 && bytes != all)) {
             throw new IllegalStateException("the log has changed since it was offered");
+        }
+        if (bytes == 0) {
+            LOG.info("copying an offered log: from={} bytes={}", endpoint, all);
         }
         bytes = all;
         parts.add(Arrays.copyOfRange(answer, HEAD_BYTES, answer.length));

@@ -106,7 +106,7 @@ final class ReplicaHost {
     private final AtomicReference<Store> state = new AtomicReference<>();
 
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
-    volatile Map<Long, String> located = Map.of();
+    private volatile Map<Long, String> located = Map.of();
 
     /** Their nodes. The autopilots read them on their own threads. */
     private volatile List<String> votersOfStore = List.of();
@@ -808,7 +808,7 @@ final class ReplicaHost {
                 to++;
             }
             HostedReplica target = replicas.get(group);
-            if (target != null) {
+            if (target != null && !groups.handover.offers(group)) {
                 target.actor.tell(new RaftActor.Arrived(connection, packets.subList(from, to)));
             } else {
                 refuse(connection, packets.subList(from, to));
