@@ -108,6 +108,10 @@ final class Grounds {
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
                     + " voters have";
         }
+        if (seen.lastIndex() == 0 && !seen.survey().hanging().isEmpty()) {
+            return "this node has less of the store than the replica at "
+                    + seen.survey().hanging().get(0) + ", whose disk hangs: repair that, or stop that node";
+        }
         return seen.lastIndex() > 0 ? "" : whyTooFew(seen);
     }
 

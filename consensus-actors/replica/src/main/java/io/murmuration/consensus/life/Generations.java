@@ -47,7 +47,10 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     /** Of the record as last found; null if there was none, or a claim has begun since. */
     private @Nullable String foundVersion;
 
+    // Of the last claim of this process.
+    private boolean hadReplica;
     private boolean claimsFromReplica;
+
     private boolean isLooking;
     private boolean isRaising;
 
@@ -360,6 +363,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void build(Claim claim) {
         foundVersion = null;
+        hadReplica = files.cluster() != 0;
         claimsFromReplica = claim.replica() != null;
         BooleanSupplier isOvertaken =
                 () -> foundVersion != null && !foundVersion.equals(claim.note().version());
@@ -402,7 +406,17 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void superseded(String why) {
         built = null;
-        life.leaveCluster(() -> files.setAside(why));
+        GenerationNote own = files.note();
+        ClusterRecord record = core.record();
+        boolean hasReplaced =
+                own != null && own.isUnclaimed() && (hadReplica || own.kind() == GenerationNote.Kind.UNCLAIMED);
+        life.leaveCluster(() -> {
+            files.setAside(why);
+            // The voters have returned during the claim, and groups may have no logs but these.
+            if (hasReplaced && record != null && !record.isOver(record.cluster())) {
+                files.takeBack(record.cluster());
+            }
+        });
     }
 
     @Override

@@ -142,6 +142,7 @@ public final class GoneVoters {
      */
     public void surveyed(Collection<String> asked, Collection<String> refused, Survey survey) {
         survey.bestInformed().ifPresent(this::learn);
+        hanging = survey.hanging();
         hasAnyAnswered = !survey.answers().isEmpty();
         if (view == null && survey.answers().isEmpty()) {
             met.clear(); // a client learns only from replicas that a voter has left
@@ -174,11 +175,6 @@ public final class GoneVoters {
     /** Notes the endpoints that have answered the last survey that they wait for space. */
     public void haveFullDisks(List<String> endpoints) {
         full = List.copyOf(endpoints);
-    }
-
-    /** Notes those that wait for a write. */
-    public void haveHangingDisks(List<String> endpoints) {
-        hanging = List.copyOf(endpoints);
     }
 
     /** Notes whether a node of an unrelated cluster has refused the last survey. */
@@ -256,9 +252,7 @@ public final class GoneVoters {
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Free space on the disks; the voters then go on by themselves";
         } else if (gone.stream().anyMatch(voter -> fateOf(voter).equals(HANGS))) {
-            String byLease = voters.size() == 1
-                    ? "stop that node, and the others continue the store"
-                    : "the store continues by itself";
+            String byLease = "a replica with a sound disk continues the store, or any instance once you stop that node";
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Repair the disk; nothing is lost then. Otherwise "
                     + (help == Help.LEASE ? byLease : "stop that node, and run " + COMMAND + " at another");

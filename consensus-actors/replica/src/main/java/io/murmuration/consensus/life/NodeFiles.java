@@ -56,6 +56,9 @@ public interface NodeFiles {
     /** Creates the logs of a transient founder. */
     void found(Acceptance acceptance, Runnable then, Consumer<Exception> failed);
 
+    /** Takes back the replica that a claim has just replaced in vain, if it is of that cluster. */
+    default void takeBack(long cluster) {}
+
     /**
      * Replaces the files by those of a cluster whose only voter is this node. Logs are closed.
      *

@@ -464,6 +464,34 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Takes back the files that were set aside last, if they belong to that cluster, and returns
+     * whether they do. It follows {@link #discard}, and the node must have served with no others.
+     */
+    @InternalApi
+    public synchronized boolean takeBack(long clusterId) {
+        try {
+            String last = asides().stream().reduce(ASIDE + 1, (older, newer) -> newer);
+            String folder = last + "/" + NODE;
+            if (!place.has(folder)
+                    || NodeFile.read(place.folder(folder), IDENTITY).getLong() != clusterId) {
+                return false;
+            }
+            for (String each : List.of(COPY, GROUPS, NODE)) {
+                if (place.has(last + "/" + each)) {
+                    if (place.has(each)) {
+                        place.delete(each);
+                    }
+                    place.moveOut(each, last);
+                }
+            }
+            standing = read();
+            return true;
+        } catch (IOException e) {
+            throw new LogException(place() + ": taking the former files back failed: " + FileErrors.text(e), e);
+        }
+    }
+
     /** Returns the groups that have a {@link #copyDisk}, sorted. */
     @InternalApi
     public List<String> copies() {
@@ -665,6 +693,9 @@ public final class NodeDirectory implements AutoCloseable {
 
     /** Swaps the files, or those that are left. The folder that says so moves last. */
     private void moveIn(String aside) throws IOException {
+        if (place.has(COPY)) {
+            place.move(COPY, aside);
+        }
         for (String folder : List.of(GROUPS, NODE)) {
             if (place.has(aside + NEXT + folder)) {
                 if (place.has(folder)) {

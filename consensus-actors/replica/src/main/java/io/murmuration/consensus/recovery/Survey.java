@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  * What the replicas of one cluster have answered when they were asked for their status.
  *
  * @param answers one for each endpoint that has answered
+ * @param hanging the endpoints whose replicas have refused, as their disks hang
  */
-public record Survey(List<Answer> answers) {
+public record Survey(List<Answer> answers, List<String> hanging) {
 
     /** Raft's order of logs. Among equal logs, every node chooses the same. */
     private static final Comparator<GroupStatus> BY_LOG = Comparator.<GroupStatus>comparingLong(
@@ -25,6 +26,11 @@ public record Survey(List<Answer> answers) {
 
     public Survey {
         answers = List.copyOf(answers);
+        hanging = List.copyOf(hanging);
+    }
+
+    public Survey(List<Answer> answers) {
+        this(answers, List.of());
     }
 
     /** The status of the replica at an endpoint. */

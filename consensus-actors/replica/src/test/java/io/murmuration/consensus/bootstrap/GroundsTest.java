@@ -27,6 +27,7 @@ class GroundsTest {
             getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
     private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
     private final Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
+    private Survey survey = new Survey(List.of());
 
     private String whyNot(long now, Address... seeds) {
         Attributes attributes = new Attributes(1, OWN, Map.of(), Tags.none(), 1, 1);
@@ -35,7 +36,7 @@ class GroundsTest {
                         "a:1", 0, 0, true, 1, NodeAdvertisement.State.EMPTY, FeatureLevel.NEWEST)
                 .as(NodeAdvertisement.Kind.TRANSIENT);
         Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)));
-        return grounds.whyNot(new Situation(0, List.of(), fleet, new Survey(List.of())), List.of(seeds), false, now);
+        return grounds.whyNot(new Situation(0, List.of(), fleet, survey), List.of(seeds), false, now);
     }
 
     @Test
@@ -51,6 +52,21 @@ class GroundsTest {
         calls.found(null, null, 2_200 * MILLI);
 
         assertThat(whyNot(2_200 * MILLI, OWN)).isEmpty();
+    }
+
+    @Test
+    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangs() {
+        ClusterRecord open = ClusterRecord.after(null, 5, 1);
+        open.state = ClusterRecord.State.OPEN;
+        open.leaseMillis = 6_000;
+        open.waitMillis = 0;
+        calls.read(0);
+        calls.found("v", open, 0);
+        assertThat(whyNot(0, OWN)).isEmpty();
+
+        survey = new Survey(List.of(), List.of("b:1"));
+
+        assertThat(whyNot(0, OWN)).contains("the replica at b:1, whose disk hangs");
     }
 
     @Test

@@ -10,24 +10,26 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads files on a thread of its own, since the JVM cannot end a call that hangs. Such a call fails
+ * Uses files on a thread of its own, since the JVM cannot end a call that hangs. Such a call fails
  * after a while, and all others fail at once until it has returned.
  */
-final class WatchedFiles {
+public final class WatchedFiles {
 
     private final int patienceSeconds;
-    private final Executor reader =
+    private final Executor executor =
             new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                Thread thread = new Thread(work, "murmuration-backup-reader");
+                Thread thread = new Thread(work, "murmuration-backup-files");
                 thread.setDaemon(true);
                 return thread;
             });
 
+    private final AtomicInteger silentSeconds = new AtomicInteger();
     private volatile CompletableFuture<?> givenUp = CompletableFuture.completedFuture(true);
 
-    WatchedFiles(int patienceSeconds) {
+    public WatchedFiles(int patienceSeconds) {
         this.patienceSeconds = patienceSeconds;
     }
 
@@ -74,12 +76,17 @@ final class WatchedFiles {
                         throw new CompletionException(e);
                     }
                 },
-                reader);
+                executor);
     }
 
-    private <T> T await(Callable<T> call) throws IOException {
+    /** Gives a long call more time, on any thread. */
+    public void progress() {
+        silentSeconds.set(0);
+    }
+
+    public <T> T await(Callable<T> call) throws IOException {
         if (!givenUp.isDone()) {
-            throw new IOException("an earlier read has not ended");
+            throw new IOException("an earlier call has not ended");
         }
         CompletableFuture<T> result = begin(call);
         if (!ends(result)) {
@@ -95,7 +102,8 @@ final class WatchedFiles {
 
     /** Seconds are counted and not measured, so that a pause of the process is no hang. */
     private boolean ends(CompletableFuture<?> call) {
-        for (int second = 0; second < patienceSeconds && !call.isDone(); second++) {
+        progress();
+        while (!call.isDone() && silentSeconds.getAndIncrement() < patienceSeconds) {
             call.handle((done, failure) -> true)
                     .completeOnTimeout(false, 1, TimeUnit.SECONDS)
                     .join();

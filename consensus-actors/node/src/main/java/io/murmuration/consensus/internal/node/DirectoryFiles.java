@@ -134,6 +134,11 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
     }
 
     @Override
+    public void takeBack(long cluster) {
+        storage.takeBack(cluster);
+    }
+
+    @Override
     public String setAsideAndRejoin(String why) {
         directory.setAside(why);
         return directory.setAsideBecause();

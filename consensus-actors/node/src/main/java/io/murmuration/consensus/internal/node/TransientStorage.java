@@ -21,6 +21,7 @@ import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.internal.backup.TransientFounding;
+import io.murmuration.consensus.internal.backup.WatchedFiles;
 import io.murmuration.consensus.internal.recovery.LogFetch;
 import io.murmuration.consensus.life.NodeFiles.Built;
 import io.murmuration.consensus.log.DamagedLogException;
@@ -100,6 +101,7 @@ final class TransientStorage {
     }
 
     private final ReadErrors readErrors = new ReadErrors();
+    private final WatchedFiles writer = new WatchedFiles(10);
     private final NodeDirectory directory;
     private final LogSettings log;
     private final long mostBytes;
@@ -142,6 +144,14 @@ final class TransientStorage {
             deleteOldAside();
         }
         directory.discard();
+    }
+
+    void takeBack(long cluster) {
+        if (directory.takeBack(cluster)) {
+            LOG.info(
+                    "this node returns to its former logs, as their cluster runs again: cluster={}",
+                    Long.toHexString(cluster));
+        }
     }
 
     private void deleteOldAside() {
@@ -307,11 +317,19 @@ final class TransientStorage {
                         .freeze(files, meta -> files.snapshots().open(meta).chunks());
                 Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
                 Backup.Head head = new Backup.Head(own.clusterId(), node, now, false, GroupLogs.foundedIn(store));
-                left = save(watched(), new Backup(head, List.of(state)), false, own.clusterId(), bytes -> {}) == null
-                        ? left
-                        : end;
+                left = saveForNext(new Backup(head, List.of(state))) ? end : left;
             }
             return end.equals(left);
+        }
+    }
+
+    /** The claim itself needs no such backup, so it goes on if the write hangs. */
+    private boolean saveForNext(Backup store) {
+        try {
+            return writer.await(
+                    () -> save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 

@@ -138,7 +138,6 @@ final class MajorityWatch {
                 voters.refusedByAnother(failures.values().stream()
                         .anyMatch(why -> Handshake.namesUnrelatedCluster(String.valueOf(why.getMessage()))));
                 voters.haveFullDisks(replies.full());
-                voters.haveHangingDisks(replies.hanging());
                 voters.surveyed(endpoints, replies.refused(), survey);
                 conclude(survey);
             } else {

@@ -42,7 +42,7 @@ record Replicas(GroupClient store, Executor node) {
         }
 
         /** Returns the endpoints whose replicas wait for a write that hangs. */
-        List<String> hanging() {
+        private List<String> hanging() {
             return failedWith(endpoint -> endpoint + REFUSAL + GroupEvent.DiskFull.HANGS);
         }
 
@@ -62,7 +62,7 @@ record Replicas(GroupClient store, Executor node) {
                     answers.add(new Survey.Answer(endpoint, group.status()));
                 }
             });
-            return new Survey(answers);
+            return new Survey(answers, hanging());
         }
     }
 

@@ -29,7 +29,7 @@ class WatchedFilesTest {
         })) {
             assertThatThrownBy(hanging::readAllBytes).hasMessage("no answer for 2 s");
         }
-        assertThatThrownBy(() -> files.open(InputStream::nullInputStream)).hasMessage("an earlier read has not ended");
+        assertThatThrownBy(() -> files.open(InputStream::nullInputStream)).hasMessage("an earlier call has not ended");
 
         answer.complete(-1);
         closed.join();
