@@ -109,6 +109,11 @@ public final class GroupImage {
         return new Entry(term, index, EntryType.NORMAL, Arrays.copyOfRange(entry, 1, entry.length));
     }
 
+    /** Returns the size of the state machine's snapshot. */
+    public long machineBytes() {
+        return machine.stream().mapToLong(part -> part.length).sum();
+    }
+
     /** Returns how many commands the state machine of the snapshot has applied. */
     public long version() {
         return machine.isEmpty() ? 0 : ByteBuffer.wrap(machine.get(0)).getLong();

@@ -134,12 +134,11 @@ public record Parking(
     }
 
     /**
-     * Returns whether a recovery leaves out the most advanced log that it has reached. An offered
-     * one counts until its group has had a leader, as the copy may not be among the logs yet.
+     * Returns whether a recovery leaves out the most advanced log that it has reached. One from
+     * before the group was taken is better than an older backup, or than nothing.
      */
     public boolean excludes(Log log) {
-        boolean isCopied = !isParked() && log.term() < term && offered().anyMatch(each -> !each.isAheadOf(log));
-        return replaces(log) && !isCopied;
+        return replaces(log) && (isParked() || log.term() == term);
     }
 
     /** Returns whether it helps to give this log. */
@@ -185,11 +184,6 @@ public record Parking(
 
     public Parking takenBy(long replica) {
         return new Parking(cluster, nextTerm(), replica, ReplicaSet.EMPTY, Log.NONE, 0, List.of());
-    }
-
-    /** Does the same for the copy of an offered log. */
-    public Parking takenBy(long replica, Offer offer) {
-        return with(offer.log(), 0).takenBy(replica).with(offer);
     }
 
     /** Returns numbers of 8 bytes. Each set and each text has its size first. */

@@ -100,15 +100,12 @@ class ParkingTest {
     }
 
     @Test
-    void aRecoveryTakesAnOfferedLogUntilItsCopyHasHadALeader() {
-        Parking.Offer offer = new Parking.Offer("node:11", log(1, 4, 9, ReplicaSet.of(1)));
-        Parking taken = EMPTY.with(offer).takenBy(8, offer);
+    void aRecoveryTakesAnOutdatedLogButNoneThatMayBeIncomplete() {
+        Parking parked = EMPTY.with(log(1, 4, 9, ReplicaSet.of(1)), 1);
 
-        assertThat(taken.electable()).isEmpty();
-        assertThat(taken.replaces(offer.log())).isTrue();
-        assertThat(taken.excludes(offer.log())).isFalse();
-        assertThat(taken.excludes(log(2, 4, 8))).isTrue();
-        assertThat(taken.withoutLogs().excludes(offer.log())).isTrue();
+        assertThat(parked.excludes(log(1, 4, 9))).isTrue();
+        assertThat(parked.takenBy(8).excludes(log(1, 4, 9))).isFalse();
+        assertThat(parked.takenBy(8).excludes(log(9, parked.nextTerm(), 99))).isTrue();
     }
 
     @Test

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,8 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -140,6 +146,18 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims(), false, Run::loseWinner);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimantThatLosesToItsOwnClusterKeepsItsLogs(long seed) {
+        play(seed, withQuickClaims(), false, run -> run.loseSwap(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void theFinalBackupHasAGroupForWhichTheStoreHadNoRoom(long seed) {
+        play(seed, withQuickClaims() + "\nstore.quota = 1 MiB", false, Run::stopAllBesideFullStore);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -256,6 +274,49 @@ class GroupsSimulationTest {
                 platform.crash(List.of(first));
             }
             platform.await("the group answers", () -> reads(platform.running.get(0)));
+        }
+
+        void stopAllBesideFullStore() {
+            List<Instance> all = threeVoters();
+            Instance first = all.get(random.nextInt(3));
+            run(first);
+            write(first);
+            fillStore(first);
+            stop(all);
+            platform.running.forEach(this::run);
+            platform.await("the group answers", () -> reads(platform.running.get(0)));
+        }
+
+        /** A renewal of the former leader lands while the survivor replaces its files. */
+        void loseSwap(Path folder) throws ReflectiveOperationException {
+            List<Instance> lost = threeVoters();
+            Instance survivor = lost.remove(random.nextInt(3));
+            run(survivor);
+            write(survivor);
+            CompletableFuture<Boolean> renewed = new CompletableFuture<>();
+            ReadErrors.atCreation(survivor.disk, "aside-1/next/groups/store", () -> renewed.complete(renew(folder)));
+            platform.crash(lost);
+            assertThat(platform.await(renewed)).isTrue();
+            platform.pass(Duration.ofMillis(random.nextInt(3_000)));
+            lost.forEach(platform::restart);
+            settle();
+            platform.await("the group answers", () -> reads(survivor));
+            assertThat(ArbiterTest.status(survivor).loss()).isEmpty();
+        }
+
+        private static boolean renew(Path folder) {
+            try (Stream<Path> files = Files.list(folder);
+                    Arbiter arbiter = new FolderArbiter(folder)) {
+                String name = files.map(each -> String.valueOf(each.getFileName()))
+                        .filter(each -> each.endsWith(".record@record"))
+                        .findAny()
+                        .orElseThrow()
+                        .replace("@record", "");
+                Arbiter.Stored stored = arbiter.read(name).orElseThrow();
+                return arbiter.swap(name, stored.version(), stored.bytes()).isPresent();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         void loseWinner() {
@@ -463,7 +524,8 @@ class GroupsSimulationTest {
             platform.pass(Duration.ofMillis(random.nextInt(8_000)));
             lost.forEach(platform::restart);
             platform.pass(Duration.ofSeconds(10));
-            assertThat(survivor.waiting).isEmpty();
+            assertThat(survivor.waiting).doesNotContain("founds a cluster");
+            platform.await("it has its replica", () -> platform.holders().contains(survivor));
             assertThat(ArbiterTest.status(survivor).loss()).isEmpty();
             repair.run();
             platform.await("the group answers", () -> reads(spare));

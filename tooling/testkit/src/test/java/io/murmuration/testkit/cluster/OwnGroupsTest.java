@@ -428,7 +428,7 @@ class OwnGroupsTest {
     }
 
     @Test
-    void aRecoveryLeavesOutALogWithoutWhichItsGroupHasGoneOn() {
+    void aRecoveryFallsBackOnALogWithoutWhichItsGroupHadGoneOn() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             Node idle = cluster.node(3);
             cluster.await(idle.coordination().run(Memo.REPLICATED).apply("old"));
@@ -442,7 +442,7 @@ class OwnGroupsTest {
 
             try (NodeDirectory directory = cluster.imageOf(idle).open()) {
                 assertThat(directory.groups()).contains("memo");
-                assertThat(ClusterRecovery.recover(directory).groups()).isEmpty();
+                assertThat(ClusterRecovery.recover(directory).groups()).containsExactly("memo");
             }
         }
     }

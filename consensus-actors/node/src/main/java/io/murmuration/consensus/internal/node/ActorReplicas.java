@@ -150,7 +150,10 @@ record ActorReplicas(
 
     @Override
     public void setLeaving(boolean leaves) {
-        hosts.setLeaving(leaves);
+        if (leaves && !hosts.leaving && hosts.isTransient()) {
+            hosts.groups.collectOffers();
+        }
+        hosts.leaving = leaves;
     }
 
     @Override

@@ -97,6 +97,8 @@ final class ApplicationGroups {
     /** Whether the node has taken the last state of its groups, and starts none any more. */
     private boolean ended;
 
+    private final Set<String> collected = new TreeSet<>();
+
     /** Whether it gives those states, each of which it keeps until that is done. */
     private boolean isLast;
 
@@ -382,7 +384,13 @@ final class ApplicationGroups {
             if (!mayStart() || !each.equals(host.hosted(each.name))) {
                 return;
             }
-            if (!each.hearsLeader()) {
+            if (each.diskHangs) {
+                watch(each, term, looks);
+                return;
+            } else if (isPaused) {
+                context.stop(each.actor);
+                return;
+            } else if (!each.hearsLeader()) {
                 host.search(each, actor);
                 inStore(each.name)
                         .whenCompleteAsync(
@@ -424,7 +432,7 @@ final class ApplicationGroups {
         if (parking.isParked() || parking.term() != term) {
             restart(each);
         } else if (!parking.electable().isEmpty() && looks % LOOKS_UNTIL_GIVEN == 1 && busy.add(each.name)) {
-            handover.take(each.name, () -> mayTake() && !each.hearsLeader()).thenAccept(hasCopy -> {
+            handover.take(found, () -> mayTake() && !each.hearsLeader()).thenAccept(hasCopy -> {
                 busy.remove(each.name);
                 if (hasCopy) {
                     restart(each);
@@ -475,7 +483,7 @@ final class ApplicationGroups {
                                     && !found.parking().electable().isEmpty()
                                     && host.hosted(each.name) == null
                                     && busy.add(each.name)) {
-                                handover.take(each.name, this::mayTake).thenRun(() -> {
+                                handover.take(found, this::mayTake).thenRun(() -> {
                                     busy.remove(each.name);
                                     restart(each);
                                 });
@@ -498,14 +506,21 @@ final class ApplicationGroups {
     /** Stops the groups until {@link #resume}. */
     void pause() {
         isPaused = true;
-        for (HostedReplica each : host.groupsOfApplications()) {
+        for (HostedReplica each : stoppable()) {
             LOG.info("group pauses, as another node builds the next cluster: group={}", each.name);
             context.stop(each.actor);
         }
     }
 
     boolean isPausing() {
-        return isPaused && (hasOpenLogs() || !host.groupsOfApplications().isEmpty());
+        return isPaused && (hasOpenLogs() || !stoppable().isEmpty());
+    }
+
+    /** To close a log that hangs would freeze the node, which then gives no other log either. */
+    private List<HostedReplica> stoppable() {
+        return host.groupsOfApplications().stream()
+                .filter(each -> !each.diskHangs)
+                .toList();
     }
 
     void resume() {
@@ -514,6 +529,48 @@ final class ApplicationGroups {
         } else if (isPaused) {
             isPaused = false;
             wanted().forEach(this::run);
+        }
+    }
+
+    /** The last transient voter takes the offered logs as it stops, for its final backup. */
+    void collectOffers() {
+        HostedReplica store = host.hosted(Coordination.STORE);
+        if (store == null || !mayStart()) {
+            return;
+        }
+        CompletionStage<?> all = !store.isOnlyVoter()
+                ? CompletableFuture.completedStage(true)
+                : GroupBootstrap.founded(kv())
+                        .thenAccept(
+                                names -> names.forEach(name -> inStore(name).thenAcceptAsync(this::collect, actor)));
+        all.whenCompleteAsync(
+                (done, failure) -> after(PAUSE, () -> {
+                    if (host.leaving) {
+                        collectOffers();
+                    }
+                }),
+                actor);
+    }
+
+    /** Tries once, as the final backup waits meanwhile. */
+    private void collect(ParkedGroup found) {
+        String name = found.name();
+        String own = host.self(host.replicaId()).endpoint();
+        boolean isOfOthers = !found.parking().electable().isEmpty()
+                && found.parking().offers().stream()
+                        .anyMatch(each -> !each.endpoint().equals(own));
+        if (isOfOthers
+                && mayTake()
+                && !wanted.containsKey(name)
+                && !busy.contains(name)
+                && collected.addAll(found.parking().electable().stream()
+                        .map(each -> name + each)
+                        .toList())) {
+            busy.add(name);
+            handover.settle(name)
+                    .thenCompose(hasTaken -> handover.take(found, () -> !hasTaken && mayTake()))
+                    .thenCompose(hasCopy -> handover.settle(name))
+                    .whenCompleteAsync((done, failure) -> busy.remove(name), actor);
         }
     }
 
@@ -707,7 +764,7 @@ final class ApplicationGroups {
                         kept,
                         led,
                         why == null || why.reason() == Reason.QUOTA
-                                ? "make room in the store, or run the groups on that node"
+                                ? "make room in the store, or run the groups on that node or another"
                                 : String.valueOf(why.getMessage()));
             });
         });

@@ -247,8 +247,16 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    /** Names the groups that a store knows, and of which neither it nor a recovery has a state. */
+    /** Names the groups of a store of which only an outdated state is left, or none. */
     public static void logLost(FormerGroups groups, Store store, long cluster) {
+        for (FormerGroups.Copy each : groups.all()) {
+            Parking parking = ParkedGroup.in(store, each.name(), cluster);
+            if (!parking.isParked() && parking.founder() != 0 && each.end().term() < parking.term()) {
+                LOG.error(
+                        "a group had moved to a node that was not reached, and lacks all writes since then: group={}",
+                        each.name());
+            }
+        }
         List<String> lost = new ArrayList<>(foundedIn(store));
         groups.all().forEach(each -> lost.remove(each.name()));
         lost.removeIf(group -> ParkedGroup.in(store, group, cluster).isParked());
@@ -263,7 +271,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
                 .toList();
     }
 
-    /** Returns whether a group has gone on without a log, as the store of a cluster says. */
+    /** Returns whether a recovery leaves a log out, as the store of its cluster says. */
     public static boolean isReplaced(FormerGroups.Copy log, Store store, long cluster) {
         return ParkedGroup.in(store, log.name(), cluster).excludes(log.end());
     }
@@ -298,6 +306,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
     /** Creates such a log of an offered one, apart from the others until {@link #settleCopy}. */
     long copy(String group, Parking.Log end, Spool parts, long cluster, ReplicaAddress node) {
+        // A replica holds the parts, the snapshot and the state at once. It must not take the group
+        // from the others, and then fail.
+        long needed = 3 * new GroupImage(GroupImage.chunks(parts)).machineBytes();
+        if (needed > Runtime.getRuntime().maxMemory()) {
+            throw new IllegalStateException("its state needs a heap of more than " + needed + " bytes");
+        }
         long snapshotIndex = end.index() - GroupImage.countEntries(GroupImage.chunks(parts));
         FrozenGroup state = new FrozenGroup(
                 group, snapshotIndex + Parking.ENTRIES, end.term() + Parking.TERMS, 0, GroupImage.chunks(parts));

@@ -43,6 +43,9 @@ final class HostedReplica {
 
     /** Whether its log waits for space. */
     boolean diskFull;
+
+    /** Whether a write that hangs is the reason for that. */
+    boolean diskHangs;
     /** It was removed from the group, and has not been reported as a member again. */
     boolean out;
 
@@ -85,6 +88,7 @@ final class HostedReplica {
             unheard = false;
         } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
             diskFull = event instanceof GroupEvent.DiskFull;
+            diskHangs = event instanceof GroupEvent.DiskFull full && full.why().startsWith(GroupEvent.DiskFull.HANGS);
         }
     }
 

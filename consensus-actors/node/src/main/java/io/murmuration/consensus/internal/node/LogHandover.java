@@ -36,6 +36,8 @@ final class LogHandover {
     /** The parts of a log are freed when nobody has asked for one for so long. */
     private static final Duration KEPT = Duration.ofSeconds(30);
 
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
+
     /** A log that this node offers. */
     private final class Own {
 
@@ -85,7 +87,7 @@ final class LogHandover {
     private final Map<Long, Own> offered = new TreeMap<>();
 
     /** Logs are copied one after the other, as they share the line and the heap. */
-    private CompletionStage<Boolean> lastCopy = CompletableFuture.completedStage(false);
+    private CompletionStage<?> lastCopy = CompletableFuture.completedStage(false);
 
     LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor) {
         this.host = host;
@@ -132,11 +134,13 @@ final class LogHandover {
             return new Response.NotLeader(id, 0, "");
         }
         try {
-            return new Response.Done(id, 0, 0, own.part(copy.offset()));
+            return new Response.Done(id, 0, 0, copy.offset() == 0 ? new byte[0] : own.part(copy.offset()));
         } catch (CompletionException | UncheckedIOException | IndexOutOfBoundsException | ArithmeticException e) {
             // The parts are freed and read again, however often the other node asks.
             offered.put(ask.group(), new Own(own.name, own.log));
-            String why = String.valueOf(GroupClient.causeOf(e).getMessage());
+            String why = e instanceof IndexOutOfBoundsException
+                    ? "the log is no longer offered"
+                    : String.valueOf(GroupClient.causeOf(e).getMessage());
             return new Response.Failed(id, Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why, 0);
         }
     }
@@ -145,33 +149,31 @@ final class LogHandover {
      * Copies one of the logs from which the group may continue, and asks the store to name the
      * copy. Completes in the actor, with whether there is a copy to {@link #settle}.
      */
-    CompletionStage<Boolean> take(String name, BooleanSupplier isNeeded) {
-        lastCopy = lastCopy.thenCompose(before -> !isNeeded.getAsBoolean()
-                        ? CompletableFuture.completedStage(false)
-                        : groups.inStore(name).thenComposeAsync(found -> take(found, isNeeded), actor))
-                .exceptionallyAsync(
-                        failure -> notCopied(name, GroupClient.causeOf(failure).getMessage()), actor);
-        return lastCopy;
-    }
-
-    private CompletionStage<Boolean> take(ParkedGroup found, BooleanSupplier isNeeded) {
+    CompletionStage<Boolean> take(ParkedGroup found, BooleanSupplier isNeeded) {
         CompletionStage<Boolean> all = CompletableFuture.completedStage(false);
         for (Parking.Offer offer : found.parking().electable()) {
-            all = all.thenCompose(
-                    hasCopy -> hasCopy ? CompletableFuture.completedStage(true) : take(found, offer, isNeeded));
+            all = all.thenCompose(hasCopy -> hasCopy || !isNeeded.getAsBoolean()
+                    ? CompletableFuture.completedStage(hasCopy)
+                    : take(found.name(), offer, isNeeded));
         }
         return all;
     }
 
-    private CompletionStage<Boolean> take(ParkedGroup found, Parking.Offer offer, BooleanSupplier isNeeded) {
-        String name = found.name();
-        long cluster = host.clusterId();
-        ReplicaAddress self = host.self(host.replicaId());
-        Spool parts = new Spool(logs.directory().folder());
-        return new OfferedLog(host.calls(name), offer.endpoint(), offer.log(), actor, isNeeded)
-                .copyTo(parts)
-                .thenCompose(all -> groups.withLog(name, () -> logs.copy(name, offer.log(), all, cluster, self)))
-                .whenComplete((replica, failure) -> parts.clear())
+    /** The offer of a node that is gone stays in the store, and must not hold up other copies. */
+    private CompletionStage<Boolean> take(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
+        long offering = offer.log().replica();
+        return host.calls(name)
+                .within(FIRST_ANSWER)
+                .ask((core, deadline, now) ->
+                        core.askAt(offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now))
+                .thenComposeAsync(
+                        isThere -> {
+                            CompletionStage<Long> next =
+                                    lastCopy.thenComposeAsync(before -> copy(name, offer, isNeeded), actor);
+                            lastCopy = next.exceptionally(reportedBelow -> 0L);
+                            return next;
+                        },
+                        actor)
                 .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
                 .handleAsync(
                         (done, failure) -> failure == null
@@ -179,10 +181,22 @@ final class LogHandover {
                         actor);
     }
 
+    /** Returns the replica of the copy. */
+    private CompletionStage<Long> copy(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
+        long cluster = host.clusterId();
+        ReplicaAddress self = host.self(host.replicaId());
+        Spool parts = new Spool(logs.directory().folder());
+        return new OfferedLog(host.calls(name), offer.endpoint(), offer.log(), actor, isNeeded)
+                .copyTo(parts)
+                .thenCompose(all -> groups.withLog(name, () -> logs.copy(name, offer.log(), all, cluster, self)))
+                .whenComplete((replica, failure) -> parts.clear());
+    }
+
     private CompletionStage<ParkedGroup> elect(String name, Parking.Offer offer, long replica) {
         return groups.inStore(name)
                 .thenCompose(now -> now.parking().electable().contains(offer)
-                        ? now.set(groups.kv(), now.parking().takenBy(replica, offer))
+                        ? now.set(
+                                groups.kv(), now.parking().with(offer.log(), 0).takenBy(replica))
                         : CompletableFuture.completedStage(now));
     }
 

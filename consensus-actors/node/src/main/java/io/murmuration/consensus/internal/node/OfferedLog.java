@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   request   CopyState for the group: the replica of the log, and a part from 1
  *   answer    empty while the log is read, and then   8 term   8 index   8 bytes of all   part
+ *             always empty for part 0, which only shows that the node still offers it
  * </pre>
  */
 final class OfferedLog {
@@ -45,7 +46,7 @@ final class OfferedLog {
 
     private int pauses;
 
-    /** @param isNeeded is asked in the actor, after each answer */
+    /** @param isNeeded is asked in the actor */
     OfferedLog(GroupClient group, String endpoint, Parking.Log log, Executor actor, BooleanSupplier isNeeded) {
         this.group = group.within(ANSWER);
         this.endpoint = endpoint;
@@ -65,8 +66,25 @@ final class OfferedLog {
                 .array();
     }
 
-    /** Adds the parts that are missing, and completes in the actor. */
+    /** Adds all parts, and completes in the actor. */
     CompletionStage<Spool> copyTo(Spool parts) {
+        watch();
+        if (!copied.isDone()) {
+            askForNext(parts);
+        }
+        return copied;
+    }
+
+    /** A node that stops has no time to wait for an answer. */
+    private void watch() {
+        if (!isNeeded.getAsBoolean()) {
+            copied.completeExceptionally(new IllegalStateException("this node no longer waits for the log"));
+        } else if (!copied.isDone()) {
+            group.timing().after(PAUSE, () -> actor.execute(this::watch));
+        }
+    }
+
+    private void askForNext(Spool parts) {
         int next = parts.size() + 1;
         group.body(
                         (core, deadline, now) -> core.askAt(
@@ -79,16 +97,15 @@ final class OfferedLog {
                             return null;
                         },
                         actor);
-        return copied;
     }
 
     private void take(byte[] answer, Spool parts) {
-        if (!isNeeded.getAsBoolean()) {
-            throw new IllegalStateException("this node no longer waits for the log");
+        if (copied.isDone()) {
+            return;
         } else if (answer.length == 0 && ++pauses > MOST_PAUSES) {
             throw new IllegalStateException("the node at " + endpoint + " still reads it from its disk");
         } else if (answer.length == 0) {
-            group.timing().after(PAUSE, () -> copyTo(parts));
+            group.timing().after(PAUSE, () -> askForNext(parts));
             return;
         }
         ByteBuffer head = ByteBuffer.wrap(answer);
@@ -106,7 +123,7 @@ final class OfferedLog {
             throw new IllegalStateException(
                     "neither the disk of this node nor its heap has room for the log's " + bytes + " bytes");
         } else if (parts.bytes() < bytes) {
-            copyTo(parts);
+            askForNext(parts);
         } else {
             copied.complete(parts);
         }

@@ -129,7 +129,7 @@ final class ReplicaHost {
 
     private @Nullable Runnable whenStopped;
     /** Whether the node hands its replicas over, and asks no group to add them. */
-    private boolean leaving;
+    boolean leaving;
 
     private boolean released;
     private boolean failed;
@@ -406,7 +406,6 @@ final class ReplicaHost {
 
     /** Tells listeners when no replica waits for space any more. */
     private void onDiskFreed(HostedReplica each) {
-        LOG.info("the log is written again: group={}", each.name);
         failed &= each.replicated != null;
         if (!failed && replicas.values().stream().noneMatch(any -> any.diskFull)) {
             news.publish(new CoordinationEvent.Joined(clusterId, replicaId));
@@ -521,6 +520,7 @@ final class ReplicaHost {
         if (event instanceof GroupEvent.DiskFull full) {
             onReplicaStopped(each.name, full.why());
         } else if (event instanceof GroupEvent.DiskFreed) {
+            LOG.info("the log is written again: group={}", each.name);
             onDiskFreed(each);
         } else if (event instanceof GroupEvent.Lag lag && isStore) {
             ServingNode.get(context.getSystem()).lags(lag.isBehind(), lag.missesWrites());
@@ -594,6 +594,9 @@ final class ReplicaHost {
         }
         if (gone != null) {
             context.stop(gone.autopilot);
+            if (gone.diskFull && gone.replicated != null && takesGroups()) {
+                onDiskFreed(gone); // Its next start finds out whether the disk works.
+            }
         }
         if (gone != null && gone.replicated != null && !gone.outdated.isEmpty() && whenStopped == null) {
             groups.setAside(gone.name, gone.outdated);
@@ -662,10 +665,6 @@ final class ReplicaHost {
 
     boolean isDecommissioning() {
         return decommissions > 0;
-    }
-
-    void setLeaving(boolean leaves) {
-        leaving = leaves;
     }
 
     /** Stops the replica of the store, which was removed for good. Its clients go to others. */
