@@ -258,6 +258,13 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         }
     }
 
+    /** Returns whether {@link #close} would wait for a write. */
+    public boolean isWriting() {
+        synchronized (monitor) {
+            return failure == null && (writing || (!queue.isEmpty() && unsynced.isEmpty()));
+        }
+    }
+
     /** Makes all queued appends durable, calls the listener, and closes the directory. */
     @Override
     public void close() {

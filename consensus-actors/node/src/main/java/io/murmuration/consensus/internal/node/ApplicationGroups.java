@@ -105,6 +105,8 @@ final class ApplicationGroups {
     /** Whether another node copies the logs, to build the next cluster. */
     private boolean isPaused;
 
+    private long pausedNanos;
+
     private volatile int replicasOfLoneGroup;
     private Duration untilUnused = UNUSED;
 
@@ -381,16 +383,10 @@ final class ApplicationGroups {
      */
     private void watch(HostedReplica each, long term, int looks) {
         after(PAUSE, () -> {
-            if (!mayStart() || !each.equals(host.hosted(each.name))) {
+            if (!mayStart() || each.isDraining || !each.equals(host.hosted(each.name))) {
                 return;
             }
-            if (each.diskHangs) {
-                watch(each, term, looks);
-                return;
-            } else if (isPaused) {
-                context.stop(each.actor);
-                return;
-            } else if (!each.hearsLeader()) {
+            if (!each.hearsLeader()) {
                 host.search(each, actor);
                 inStore(each.name)
                         .whenCompleteAsync(
@@ -498,29 +494,29 @@ final class ApplicationGroups {
 
     private CompletionStage<Boolean> stop(HostedReplica each) {
         if (each.equals(host.hosted(each.name))) {
-            context.stop(each.actor);
+            each.isDraining = true;
+            each.actor.tell(RaftActor.Wake.DRAIN);
         }
         return when(() -> !each.equals(host.hosted(each.name)));
     }
 
     /** Stops the groups until {@link #resume}. */
     void pause() {
+        pausedNanos = isPaused ? pausedNanos : nowNanos();
         isPaused = true;
-        for (HostedReplica each : stoppable()) {
-            LOG.info("group pauses, as another node builds the next cluster: group={}", each.name);
-            context.stop(each.actor);
+        for (HostedReplica each : host.groupsOfApplications()) {
+            if (!each.isDraining) {
+                LOG.info("group pauses, as another node builds the next cluster: group={}", each.name);
+                restart(each);
+            }
         }
     }
 
+    /** A log that hangs must not keep the others from being read. */
     boolean isPausing() {
-        return isPaused && (hasOpenLogs() || !stoppable().isEmpty());
-    }
-
-    /** To close a log that hangs would freeze the node, which then gives no other log either. */
-    private List<HostedReplica> stoppable() {
-        return host.groupsOfApplications().stream()
-                .filter(each -> !each.diskHangs)
-                .toList();
+        boolean isEarly = nowNanos() - pausedNanos < ANSWER.toNanos();
+        return isPaused
+                && (hasOpenLogs() || (isEarly && !host.groupsOfApplications().isEmpty()));
     }
 
     void resume() {

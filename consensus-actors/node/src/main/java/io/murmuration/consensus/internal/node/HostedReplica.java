@@ -44,8 +44,8 @@ final class HostedReplica {
     /** Whether its log waits for space. */
     boolean diskFull;
 
-    /** Whether a write that hangs is the reason for that. */
-    boolean diskHangs;
+    /** Whether it acknowledges nothing more, and ends when its writes have. */
+    boolean isDraining;
     /** It was removed from the group, and has not been reported as a member again. */
     boolean out;
 
@@ -88,7 +88,6 @@ final class HostedReplica {
             unheard = false;
         } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
             diskFull = event instanceof GroupEvent.DiskFull;
-            diskHangs = event instanceof GroupEvent.DiskFull full && full.why().startsWith(GroupEvent.DiskFull.HANGS);
         }
     }
 

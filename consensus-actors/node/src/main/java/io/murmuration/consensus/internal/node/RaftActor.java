@@ -186,6 +186,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     record BackupProblem(String why) implements Command {}
 
     enum Wake implements Command {
+        /** Stops once no write is under way. To wait for one that hangs would freeze the node. */
+        DRAIN,
         TICK,
         TURN,
         /** The replica was removed for good, and sends its clients to others. */
@@ -471,6 +473,15 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             replica.close("its node leaves");
             replica.turn(now, System.currentTimeMillis());
             return Behaviors.stopped();
+        } else if (wake == Wake.DRAIN) {
+            replica.close("its node has stopped it");
+            stopped = true;
+            if (!log.isWriting()) {
+                return Behaviors.stopped();
+            }
+            getContext()
+                    .scheduleOnce(parts.settings().raft().tick(), getContext().getSelf(), wake);
+            return this;
         } else if (wake == Wake.TURN) {
             turnComing = false;
             return turn(now);
