@@ -109,9 +109,16 @@ public final class GroupImage {
         return new Entry(term, index, EntryType.NORMAL, Arrays.copyOfRange(entry, 1, entry.length));
     }
 
-    /** Returns the size of the state machine's snapshot. */
-    public long machineBytes() {
-        return machine.stream().mapToLong(part -> part.length).sum();
+    /** Returns the bytes that a content has apart from its entries, which an image keeps. */
+    public static long snapshotBytes(Chunks content) {
+        long[] bytes = {0};
+        new GroupSnapshot.Reader(() -> {
+                    byte[] part = content.next();
+                    bytes[0] += part == null ? 0 : part.length;
+                    return part;
+                })
+                .entries();
+        return bytes[0];
     }
 
     /** Returns how many commands the state machine of the snapshot has applied. */

@@ -47,8 +47,6 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     /** Of the record as last found; null if there was none, or a claim has begun since. */
     private @Nullable String foundVersion;
 
-    // Of the last claim of this process.
-    private boolean hadReplica;
     private boolean claimsFromReplica;
 
     private boolean isLooking;
@@ -363,7 +361,6 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void build(Claim claim) {
         foundVersion = null;
-        hadReplica = files.cluster() != 0;
         claimsFromReplica = claim.replica() != null;
         BooleanSupplier isOvertaken =
                 () -> foundVersion != null && !foundVersion.equals(claim.note().version());
@@ -406,16 +403,11 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void superseded(String why) {
         built = null;
-        GenerationNote own = files.note();
         ClusterRecord record = core.record();
-        boolean hasReplaced =
-                own != null && own.isUnclaimed() && (hadReplica || own.kind() == GenerationNote.Kind.UNCLAIMED);
         life.leaveCluster(() -> {
             files.setAside(why);
-            // The voters have returned during the claim, and groups may have no logs but these.
-            if (hasReplaced && record != null && !record.isOver(record.cluster())) {
-                files.takeBack(record.cluster());
-            }
+            // The voters may have returned during a claim, and groups have no logs but these.
+            files.takeBack(record == null || record.isOver(record.cluster()) ? 0 : record.cluster());
         });
     }
 

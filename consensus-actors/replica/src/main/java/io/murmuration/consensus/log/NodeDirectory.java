@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   DIR/node/acceptance  the one bootstrap that it has accepted
  *   DIR/node/identity    cluster id and replica id
  *   DIR/node/generation  what the record in the arbiter says about that cluster
+ *   DIR/node/claims      in an aside-N: the files are only there for a claim that has not won
+ *   DIR/node/sound-NAME  in an aside-N: that log is only there as another was damaged
  *   DIR/node/name        the configured name of the node
  *   DIR/node/had-NAME.ID exists once that replica has had a log of that group
  *   DIR/groups/NAME/     the log of a group
@@ -57,6 +60,8 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String IDENTITY = "identity";
     private static final String NAME = "name";
     private static final String GENERATION = "generation";
+    private static final String CLAIMS = "claims";
+    private static final String SOUND = "sound-";
     private static final String HAD = "had-";
     /** In the folder {@code node} of a successor: all its files are written. */
     private static final String COMPLETE = "complete";
@@ -256,6 +261,10 @@ public final class NodeDirectory implements AutoCloseable {
     @InternalApi
     public void note(@Nullable GenerationNote next) {
         try {
+            if (note != null && note.isUnclaimed() && next != null && !next.isUnclaimed()) {
+                // The claim has won.
+                takeBack(any -> false);
+            }
             if (next != null) {
                 write(GENERATION, next.encode());
             } else if (note != null) {
@@ -377,12 +386,18 @@ public final class NodeDirectory implements AutoCloseable {
      *
      * @param why for messages
      */
-    public synchronized void setAside(String why) {
+    public void setAside(String why) {
+        setAside(why, false);
+    }
+
+    /** @param mayReturn whether a {@link #noteClaim} stays in force */
+    @InternalApi
+    public synchronized void setAside(String why, boolean mayReturn) {
         try {
             // Before anything moves: after a crash in between, the node must not bootstrap a
             // cluster.
             NodeFile.write(place.top(), JOINS_ONLY, new byte[0]);
-            String into = moveAside();
+            String into = moveAside(mayReturn);
             setAside =
                     why + ". The files of " + place() + " were moved to " + into + "; the node joins as a new replica";
             standing = new Standing.Empty(false);
@@ -400,12 +415,12 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             if (place.has(NODE)) {
                 // The acceptance goes first: with it, a founder would begin again under its old id.
-                delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME, GENERATION));
+                delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME, GENERATION, CLAIMS));
                 Disk folder = place.folder(NODE);
                 delete(
                         folder,
                         folder.list().stream()
-                                .filter(name -> name.startsWith(HAD))
+                                .filter(name -> name.startsWith(HAD) || name.startsWith(SOUND))
                                 .toList());
             }
             note = null;
@@ -464,17 +479,58 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /** Notes that the files are about to be set aside only as the log of this group is damaged. */
+    @InternalApi
+    public void noteDamage(String group) {
+        groups().stream().filter(other -> !other.equals(group)).forEach(other -> write(SOUND + other, new byte[0]));
+    }
+
+    /** Takes the other logs back, once the node has joined their cluster again. */
+    @InternalApi
+    public void takeBackSound(long clusterId) throws IOException {
+        String last = lastAside();
+        if (!place.has(last + "/" + NODE)) {
+            return;
+        }
+        Disk folder = place.folder(last + "/" + NODE);
+        for (String name : folder.list()) {
+            if (name.startsWith(SOUND) && NodeFile.read(folder, IDENTITY).getLong() == clusterId) {
+                String log = GROUPS + "/" + name.substring(SOUND.length());
+                if (place.has(last + "/" + log) && !place.has(log)) {
+                    place.moveOut(log, last);
+                }
+                delete(folder, List.of(name));
+            }
+        }
+    }
+
+    /** Notes that a claim is about to replace the files, which are needed again unless it wins. */
+    @InternalApi
+    public void noteClaim() {
+        write(CLAIMS, new byte[0]);
+    }
+
+    private void forgetClaim() throws IOException {
+        if (place.has(NODE)) {
+            delete(place.folder(NODE), List.of(CLAIMS));
+        }
+    }
+
     /**
-     * Takes back the files that were set aside last, if they belong to that cluster, and returns
-     * whether they do. It follows {@link #discard}, and the node must have served with no others.
+     * Puts such files in the place of those that the claim has made, and returns whether there were
+     * any. To its cluster, the node has only been down. An opening does this too, after a crash.
+     *
+     * @param mayRun tests their cluster. If it fails, they stay aside for good
      */
     @InternalApi
-    public synchronized boolean takeBack(long clusterId) {
+    public boolean takeBack(LongPredicate mayRun) {
         try {
-            String last = asides().stream().reduce(ASIDE + 1, (older, newer) -> newer);
-            String folder = last + "/" + NODE;
-            if (!place.has(folder)
-                    || NodeFile.read(place.folder(folder), IDENTITY).getLong() != clusterId) {
+            String last = lastAside();
+            Disk folder = place.has(last + "/" + NODE) ? place.folder(last + "/" + NODE) : null;
+            if (folder == null || !folder.list().contains(CLAIMS)) {
+                return false;
+            } else if (!mayRun.test(NodeFile.read(folder, IDENTITY).getLong())) {
+                delete(folder, List.of(CLAIMS));
                 return false;
             }
             for (String each : List.of(COPY, GROUPS, NODE)) {
@@ -668,6 +724,9 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public String replace(long clusterId, long replicaId) {
         try {
+            if (!nextNote.isUnclaimed()) {
+                forgetClaim();
+            }
             Disk next = place.folder(successor + NEXT + NODE);
             if (!recorded.isEmpty()) {
                 NodeFile.write(next, NAME, recorded.getBytes(StandardCharsets.UTF_8));
@@ -784,7 +843,7 @@ public final class NodeDirectory implements AutoCloseable {
                     null);
         }
         try {
-            String into = moveAside();
+            String into = moveAside(false);
             if (place.top().list().contains(JOINS_ONLY)) {
                 place.top().delete(JOINS_ONLY);
                 place.top().syncDirectory();
@@ -798,7 +857,10 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /** Moves the logs first: the identity must not be missing while they are still there. */
-    private String moveAside() throws IOException {
+    private String moveAside(boolean mayReturn) throws IOException {
+        if (!mayReturn) {
+            forgetClaim();
+        }
         String into = nextAside();
         for (String folder : List.of(COPY, GROUPS, NODE)) {
             if (place.has(folder)) {
@@ -818,6 +880,11 @@ public final class NodeDirectory implements AutoCloseable {
                 .toList();
     }
 
+    /** It need not exist. */
+    private String lastAside() throws IOException {
+        return asides().stream().reduce(ASIDE + 1, (older, newer) -> newer);
+    }
+
     private static BigInteger numberOf(String aside) {
         return new BigInteger(aside.substring(ASIDE.length()));
     }
@@ -833,6 +900,9 @@ public final class NodeDirectory implements AutoCloseable {
             standing = read();
         } catch (DamagedLogException e) {
             setAside("The record of this node's identity is damaged: " + e.getMessage());
+        }
+        if (!(standing instanceof Standing.Initialised)) {
+            takeBack(any -> true);
         }
         if (standing instanceof Standing.Empty && !groups().isEmpty()) {
             setAside("There are logs of " + groups() + ", but no record of this node's identity");

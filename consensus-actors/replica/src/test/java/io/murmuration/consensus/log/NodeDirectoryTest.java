@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.raft.SnapshotMeta;
@@ -46,6 +47,33 @@ class NodeDirectoryTest {
         try (NodeDirectory directory = open()) {
             assertThat(directory.standing()).isEqualTo(new Standing.Initialised(0xc1, 0xa));
             assertThat(directory.setAsideBecause()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"interrupted", "half back", "won", "replaced", "damaged"})
+    void filesThatAClaimHasSetAsideReturnOnlyIfItWasInterrupted(String how) throws IOException {
+        try (NodeDirectory directory = open()) {
+            found(directory.logDisk("store")).close();
+            directory.found(0xc1, 0xa);
+            directory.noteClaim();
+            directory.setAside("a test", !how.equals("damaged"));
+            directory.note(new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 0xc2, ""));
+            if (how.equals("won")) {
+                directory.note(new GenerationNote(GenerationNote.Kind.RECORDED, 1, 1, 2, 0xc2, ""));
+            } else if (how.equals("replaced")) {
+                directory.takeBack(cluster -> cluster == 0xc3);
+            }
+            directory.discard();
+        }
+        if (how.equals("half back")) {
+            Files.move(data().resolve("aside-1/groups"), data().resolve("groups"));
+        }
+
+        try (NodeDirectory directory = open()) {
+            boolean isBack = how.equals("interrupted") || how.equals("half back");
+            assertThat(directory.standing()).isEqualTo(isBack ? new Standing.Initialised(0xc1, 0xa) : EMPTY);
+            assertThat(directory.groups()).hasSize(isBack ? 1 : 0);
         }
     }
 

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -156,6 +157,13 @@ class GroupsSimulationTest {
     @MethodSource("seeds")
     void theFinalBackupHasAGroupForWhichTheStoreHadNoRoom(long seed) {
         play(seed, withQuickClaims() + "\nstore.quota = 1 MiB", false, Run::stopAllBesideFullStore);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aDamagedLogOfTheStoreCostsNoLogOfAGroup(long seed) {
+        boolean hasVolumes = seed % 2 == 0;
+        play(seed, hasVolumes ? VOLUMES : withQuickClaims(), hasVolumes, Run::damageStore);
     }
 
     private String withQuickClaims() {
@@ -317,6 +325,25 @@ class GroupsSimulationTest {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+        }
+
+        void damageStore() {
+            List<Instance> all = hasVolumes ? platform.start(3) : threeVoters();
+            Instance first = all.get(random.nextInt(3));
+            run(first);
+            write(first);
+            perhapsRun(all);
+            platform.pass(UNTIL_GIVEN);
+            platform.crash(List.of(first));
+            MemoryDirectory disk = first.disk.afterCrash();
+            disk.damage("store");
+            run(platform.restart(first, disk));
+            pause();
+            platform.running.forEach(this::write);
+            platform.running.forEach(this::run);
+            platform.pass(UNTIL_GIVEN.multipliedBy(2));
+            platform.crash(some().subList(0, 1));
+            platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
         }
 
         void loseWinner() {

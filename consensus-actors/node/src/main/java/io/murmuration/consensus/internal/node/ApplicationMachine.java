@@ -4,18 +4,19 @@ import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.MachineErrorException;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.machine.WorkBudget;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -253,13 +254,18 @@ public final class ApplicationMachine<C, R> implements StateMachine {
         };
     }
 
+    /** A buffer that grows would take several times the size of the state. */
+    private static ByteBuffer joined(Chunks content) {
+        List<byte[]> parts = GroupImage.parts(content);
+        ByteBuffer whole =
+                ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
+        parts.forEach(whole::put);
+        return whole.flip();
+    }
+
     @Override
     public void restore(Chunks content) {
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        for (byte[] part = content.next(); part != null; part = content.next()) {
-            whole.writeBytes(part);
-        }
-        ByteBuffer bytes = ByteBuffer.wrap(whole.toByteArray());
+        ByteBuffer bytes = joined(content);
         if (bytes.remaining() == 0) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -28,6 +29,7 @@ import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -103,6 +105,24 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             throw DamagedLogException.gone(group, directory.place());
         }
         return SegmentedLog.open(directory.logDisk(group), identity, settings, new SecureRandom());
+    }
+
+    /**
+     * Opens the log of the store. Damage there sets all files aside, but a group may have no other
+     * log than that of this node. So those return with the next replica of the store.
+     */
+    SegmentedLog openStore(ReplicaIdentity identity) {
+        try {
+            directory.takeBackSound(identity.clusterId());
+        } catch (IOException | LogException e) {
+            LOG.error("logs of groups may stay in a folder aside-N: reason={}", e.getMessage());
+        }
+        try {
+            return open(Coordination.STORE, identity);
+        } catch (DamagedLogException damaged) {
+            directory.noteDamage(Coordination.STORE);
+            throw damaged;
+        }
     }
 
     /**
@@ -306,9 +326,9 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
     /** Creates such a log of an offered one, apart from the others until {@link #settleCopy}. */
     long copy(String group, Parking.Log end, Spool parts, long cluster, ReplicaAddress node) {
-        // A replica holds the parts, the snapshot and the state at once. It must not take the group
-        // from the others, and then fail.
-        long needed = 3 * new GroupImage(GroupImage.chunks(parts)).machineBytes();
+        // A replica holds the state and two copies at once, beside the rest of the node. It must
+        // not take the group from the others, and then fail.
+        long needed = 4 * GroupImage.snapshotBytes(GroupImage.chunks(parts));
         if (needed > Runtime.getRuntime().maxMemory()) {
             throw new IllegalStateException("its state needs a heap of more than " + needed + " bytes");
         }

@@ -208,7 +208,7 @@ final class ReplicaHost {
     void begin(long cluster, long replica) {
         clusterId = cluster;
         replicaId = replica;
-        SegmentedLog log = logs.open(Coordination.STORE, new ReplicaIdentity(cluster, replica));
+        SegmentedLog log = logs.openStore(new ReplicaIdentity(cluster, replica));
         LocalTree tree = tree();
         launch(new Opened(Coordination.STORE, null, log, made), (wal, effects) -> {
             SessionTable sessions = new SessionTable();

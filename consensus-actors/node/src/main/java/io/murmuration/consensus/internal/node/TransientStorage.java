@@ -135,11 +135,15 @@ final class TransientStorage {
 
     /** Makes this an empty node. A replica may have more than any backup, so it is not deleted. */
     void setAside(String why) {
+        setAside(why, false);
+    }
+
+    private void setAside(String why, boolean isForClaim) {
         GenerationNote note = directory.note();
         if (note != null && note.isUnclaimed()) {
             LOG.warn("a cluster that never served is given up: reason={}", why);
         } else if (directory.standing() instanceof Standing.Initialised) {
-            directory.setAside(why);
+            directory.setAside(why, isForClaim);
             LOG.warn("log set aside: reason={}", directory.setAsideBecause());
             deleteOldAside();
         }
@@ -147,7 +151,7 @@ final class TransientStorage {
     }
 
     void takeBack(long cluster) {
-        if (directory.takeBack(cluster)) {
+        if (directory.takeBack(former -> former == cluster)) {
             LOG.info(
                     "this node returns to its former logs, as their cluster runs again: cluster={}",
                     Long.toHexString(cluster));
@@ -265,9 +269,7 @@ final class TransientStorage {
                 leaveStore(claim, self.node());
                 throw new IOException(fetched.lacking());
             }
-            return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
-                    ? fromReplica(claim, self, groups, wallMicros)
-                    : fromBackup(claim, self, groups, wallMicros));
+            return whileOpen(() -> replaceFiles(claim, self, groups, wallMicros));
         } catch (LogException | IllegalStateException | OutOfMemoryError e) {
             groups.clear();
             leaveStore(claim, self.node());
@@ -275,6 +277,22 @@ final class TransientStorage {
         } finally {
             readErrors.isClaiming = false;
             groups.clear();
+        }
+    }
+
+    private Built replaceFiles(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
+            throws IOException {
+        if (directory.standing() instanceof Standing.Initialised && !GenerationNote.isRestored(directory.note())) {
+            directory.noteClaim();
+        }
+        try {
+            return claim.fromReplica() && !hasBetterBackup(claim)
+                    ? fromReplica(claim, self, groups, wallMicros)
+                    : fromBackup(claim, self, groups, wallMicros);
+        } finally {
+            if (!(directory.standing() instanceof Standing.Initialised)) {
+                directory.takeBack(any -> true);
+            }
         }
     }
 
@@ -294,11 +312,15 @@ final class TransientStorage {
      */
     void leaveStore(Claim claim, String node) {
         ClusterRecord former = claim.former();
+        if (claim.replica() != null && former != null) {
+            leaveStore(former.cluster(), node);
+        }
+    }
+
+    private void leaveStore(long cluster, String node) {
         try {
-            directory.whileOpen(() -> claim.replica() != null
-                    && former != null
-                    && directory.standing() instanceof Standing.Initialised own
-                    && own.clusterId() == former.cluster()
+            directory.whileOpen(() -> directory.standing() instanceof Standing.Initialised own
+                    && own.clusterId() == cluster
                     && saveLog(own, node));
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for another claimant: reason={}", e.getMessage());
@@ -430,7 +452,7 @@ final class TransientStorage {
             addOwnLogs(groups, former, found.orElse(null));
         }
         Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
-        setAside("This node has no more of the store than the newest backup, from which it continues");
+        setAside("This node has no more of the store than the newest backup, from which it continues", true);
         accept(alone);
         directory.note(claim.note());
         createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()), groups);
@@ -541,7 +563,12 @@ final class TransientStorage {
     /** Stores the last backup of this node. Returns null if that has failed. */
     @Nullable
     Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) {
-        return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+        Written written = save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+        if (written == null && last.positions().size() > 1) {
+            // The arbiter may have room for the store without its groups.
+            leaveStore(last.head().clusterId(), last.head().node());
+        }
+        return written;
     }
 
     private @Nullable Written save(
