@@ -390,7 +390,7 @@ public final class NodeDirectory implements AutoCloseable {
         setAside(why, false);
     }
 
-    /** @param mayReturn whether a {@link #noteClaim} stays in force */
+    /** Does the same, and leaves a {@link #noteClaim} in force if the files may return. */
     @InternalApi
     public synchronized void setAside(String why, boolean mayReturn) {
         try {
