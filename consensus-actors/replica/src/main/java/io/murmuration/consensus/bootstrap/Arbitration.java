@@ -903,8 +903,10 @@ public final class Arbitration implements Permit {
         } else if (record != null && isCurrent() && !calls.isConfirmed()) {
             claimed = record;
         } else if (record != null && isCurrent()) {
+            if (!store(noteOf(record))) { // Files that never served may be deleted.
+                return "this node has won its claim, but cannot write that to its directory: check the disk";
+            }
             claimed = null;
-            store(noteOf(record));
             phase = Phase.SERVING;
             effects.start();
             return "";

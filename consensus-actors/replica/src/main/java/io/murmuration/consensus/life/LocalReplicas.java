@@ -19,6 +19,11 @@ public interface LocalReplicas extends HandoverCore.Replicas {
 
         /** Stores it in the arbiter. Passes null if that fails. */
         void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then);
+
+        /** Stores as much of the closed logs as fits, after that has failed. */
+        default void saveWhatFits(Runnable then) {
+            then.run();
+        }
     }
 
     /** Creates the log of a founder that is not transient, durably. */

@@ -44,6 +44,11 @@ public interface NodeFiles {
     /** Returns whether the files were replaced in part, which only a new process repairs. */
     boolean isHalfReplaced();
 
+    /** Returns whether logs of that cluster were set aside, and return with its next replica. */
+    default boolean hasSoundLogs(long cluster) {
+        return false;
+    }
+
     /** Returns whether an error is a lack of space or a failed read, which may end. */
     boolean mayPass(Exception error);
 

@@ -482,7 +482,7 @@ public final class NodeLife {
             close.run();
             return;
         }
-        replicas.freeze(isLast, last -> stopReplicas(() -> save(last, isLast, progress, close)), why -> {
+        replicas.freeze(isLast, last -> save(last, isLast, progress, close), why -> {
             process.log(Level.WARN, "no last backup is written: reason=" + why);
             close.run();
         });
@@ -497,21 +497,30 @@ public final class NodeLife {
         };
         Generations own = generations;
         if (own == null) {
-            attempt(files::discard);
-            process.log(
-                    Level.WARN,
-                    "the store ends with this instance, its last voter:"
-                            + " set murmuration.consensus.arbiter.url or backup.dir to keep it");
-            closed.accept(failure.isEmpty());
+            stopReplicas(() -> {
+                attempt(files::discard);
+                process.log(
+                        Level.WARN,
+                        "the store ends with this instance, its last voter:"
+                                + " set murmuration.consensus.arbiter.url or backup.dir to keep it");
+                closed.accept(failure.isEmpty());
+            });
             return;
         }
-        last.save(isLast, progress, stored -> {
-            if (stored != null && isLast) {
-                own.close(stored, closed);
-            } else {
-                then.run();
-            }
-        });
+        // The backup needs no log, so it begins before they close: their disk may hang.
+        last.save(
+                isLast,
+                progress,
+                stored -> stopReplicas(() -> {
+                    if (stored == null) {
+                        last.saveWhatFits(then);
+                    } else if (isLast) {
+                        own.close(stored, closed);
+                    } else {
+                        then.run();
+                    }
+                }));
+        stopReplicas(() -> {});
     }
 
     private void retire(Runnable then) {

@@ -49,6 +49,10 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
     private boolean hasJoined;
 
     private @Nullable SpareCore spare;
+
+    /** Only a node with a replica hands such logs over. */
+    private boolean hasSoundLogs;
+
     private String notPrepared = "";
 
     Stay(NodeLife life, BootstrapSettings identity, Standing standing, LocalReplicas replicas) {
@@ -154,6 +158,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
             } else if (life.isCurrent(this)) {
                 cluster = entered;
                 if (life.isTransient() && spare == null) {
+                    hasSoundLogs = replica == 0 && files.hasSoundLogs(entered);
                     spare = new SpareCore(this, entered, life.settings.goal().voters());
                     spare.start(replicas.isRestarted());
                 }
@@ -252,7 +257,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
 
     @Override
     public boolean wantsReplica() {
-        return replicas.isWanted();
+        return replicas.isWanted() || (hasSoundLogs && !replicas.hasBegun());
     }
 
     @Override

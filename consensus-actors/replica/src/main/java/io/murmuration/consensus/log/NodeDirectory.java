@@ -6,7 +6,6 @@ import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.log.LogRefusedException.Reason;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
@@ -39,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   DIR/node/had-NAME.ID exists once that replica has had a log of that group
  *   DIR/groups/NAME/     the log of a group
  *   DIR/aside-N/         files that were set aside, unchanged
+ *   DIR/aside-N/moving/  exists until all of them are there
  *   DIR/aside-copy/      logs from other nodes, which do not count yet
  * </pre>
  *
@@ -52,8 +51,8 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String JOINS_ONLY = "joins-only";
     private static final String NODE = "node";
     private static final String GROUPS = "groups";
-    private static final String ASIDE = "aside-";
-    private static final String COPY = ASIDE + "copy";
+    private static final String MOVING = "/moving";
+    private static final String COPY = NodeStorage.ASIDE + "copy";
     private static final String COPIES = COPY + "/" + GROUPS;
     private static final String NEXT = "/next/";
     private static final String ACCEPTANCE = "acceptance";
@@ -67,7 +66,6 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String COMPLETE = "complete";
 
     private static final Pattern GROUP = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
-    private static final Pattern NUMBERED = Pattern.compile(ASIDE + "[1-9][0-9]*");
 
     private final NodeStorage place;
     private Standing standing;
@@ -173,7 +171,7 @@ public final class NodeDirectory implements AutoCloseable {
         for (String name : top.list()) {
             boolean ours =
                     List.of(LOCK, JOINS_ONLY, JOINS_ONLY + ".tmp", NODE, GROUPS).contains(name)
-                            || name.startsWith(ASIDE);
+                            || name.startsWith(NodeStorage.ASIDE);
             if (!ours) {
                 throw refused(
                         top.place(),
@@ -470,7 +468,7 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public String setGroupAside(String group) {
         try {
-            String into = nextAside();
+            String into = place.nextAside();
             place.move(GROUPS + "/" + group, into);
             return into;
         } catch (IOException e) {
@@ -485,22 +483,37 @@ public final class NodeDirectory implements AutoCloseable {
         groups().stream().filter(other -> !other.equals(group)).forEach(other -> write(SOUND + other, new byte[0]));
     }
 
-    /** Takes the other logs back, once the node has joined their cluster again. */
+    /** Takes such another log back, if there is one. The node has joined its cluster again. */
     @InternalApi
-    public void takeBackSound(long clusterId) throws IOException {
-        String last = lastAside();
-        if (!place.has(last + "/" + NODE)) {
-            return;
-        }
-        Disk folder = place.folder(last + "/" + NODE);
-        for (String name : folder.list()) {
-            if (name.startsWith(SOUND) && NodeFile.read(folder, IDENTITY).getLong() == clusterId) {
-                String log = GROUPS + "/" + name.substring(SOUND.length());
-                if (place.has(last + "/" + log) && !place.has(log)) {
-                    place.moveOut(log, last);
-                }
-                delete(folder, List.of(name));
+    public void takeBackSound(long clusterId, String group) {
+        String aside = asideWithSound(clusterId, group);
+        try {
+            if (!aside.isEmpty()) {
+                place.moveOut(GROUPS + "/" + group, aside);
             }
+        } catch (IOException e) {
+            throw refused(place(), Reason.UNREADABLE, "taking a log back failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    /** Returns the folder from which {@link #takeBackSound} takes a log; empty if none. */
+    @InternalApi
+    public String asideWithSound(long clusterId, String group) {
+        String log = GROUPS + "/" + group;
+        String newest = "";
+        try {
+            for (String each : place.has(log) ? List.<String>of() : place.asides()) {
+                if (place.has(each + "/" + log) && place.has(each + "/" + NODE)) {
+                    Disk folder = place.folder(each + "/" + NODE);
+                    if (folder.list().contains(SOUND + group)
+                            && NodeFile.read(folder, IDENTITY).getLong() == clusterId) {
+                        newest = each;
+                    }
+                }
+            }
+            return newest;
+        } catch (IOException e) {
+            throw refused(place(), Reason.UNREADABLE, "reading a folder aside-N failed: " + FileErrors.text(e), e);
         }
     }
 
@@ -525,7 +538,7 @@ public final class NodeDirectory implements AutoCloseable {
     @InternalApi
     public boolean takeBack(LongPredicate mayRun) {
         try {
-            String last = lastAside();
+            String last = place.lastAside();
             Disk folder = place.has(last + "/" + NODE) ? place.folder(last + "/" + NODE) : null;
             if (folder == null || !folder.list().contains(CLAIMS)) {
                 return false;
@@ -544,6 +557,7 @@ public final class NodeDirectory implements AutoCloseable {
             standing = read();
             return true;
         } catch (IOException e) {
+            replacing |= !(standing instanceof Standing.Initialised);
             throw new LogException(place() + ": taking the former files back failed: " + FileErrors.text(e), e);
         }
     }
@@ -601,7 +615,7 @@ public final class NodeDirectory implements AutoCloseable {
     @InternalApi
     public synchronized void deleteOldAside() throws IOException {
         List<String> whole = new ArrayList<>();
-        for (String each : asides()) {
+        for (String each : place.asides()) {
             if (place.has(each + "/" + NODE)) {
                 whole.add(each);
             }
@@ -627,7 +641,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     private void listAside(BiConsumer<String, Supplier<Disk>> action) throws IOException {
         IOException failure = null;
-        for (String each : asides()) {
+        for (String each : place.asides()) {
             String groups = each + "/" + GROUPS;
             try {
                 List<String> names = place.namesIn(each);
@@ -677,7 +691,7 @@ public final class NodeDirectory implements AutoCloseable {
     /** Returns whether a log of this group was set aside while the node kept its identity. */
     public boolean hasSetAside(String group) {
         try {
-            for (String each : asides()) {
+            for (String each : place.asides()) {
                 if (place.has(each + "/" + GROUPS + "/" + group) && !place.has(each + "/" + NODE)) {
                     return true;
                 }
@@ -707,7 +721,7 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public Disk successorDisk(String group) {
         try {
-            successor = successor.isEmpty() ? nextAside() : successor;
+            successor = successor.isEmpty() ? place.nextAside() : successor;
             return place.folder(successor + NEXT + GROUPS + "/" + group);
         } catch (IOException e) {
             throw new LogException(
@@ -767,7 +781,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     /** Finishes a {@link #replace} that a crash has interrupted. */
     private void finishReplacement() throws IOException {
-        for (String each : asides()) {
+        for (String each : place.asides()) {
             if (isComplete(each)) {
                 moveIn(each);
             }
@@ -779,7 +793,7 @@ public final class NodeDirectory implements AutoCloseable {
         return place.has(next) && place.folder(next).list().contains(COMPLETE);
     }
 
-    /** Returns whether {@link #replace} has failed halfway: only a new opening repairs that. */
+    /** Returns whether a move of all files has failed halfway: only a new opening repairs that. */
     public boolean isHalfReplaced() {
         return replacing;
     }
@@ -861,41 +875,31 @@ public final class NodeDirectory implements AutoCloseable {
         if (!mayReturn) {
             forgetClaim();
         }
-        String into = nextAside();
+        String into = place.has(place.lastAside() + MOVING) ? place.lastAside() : place.nextAside();
+        if (place.has(NODE)) {
+            // Logs that a crash parts from their identity would never return.
+            place.folder(into + MOVING);
+            replacing = true;
+        }
         for (String folder : List.of(COPY, GROUPS, NODE)) {
-            if (place.has(folder)) {
+            if (place.has(folder) && !place.has(into + "/" + folder)) {
                 place.move(folder, into);
             }
         }
+        if (place.has(into + MOVING)) {
+            place.delete(into + MOVING);
+        }
+        replacing = false;
         recorded = "";
         note = null;
         return into;
     }
 
-    /** Returns the folders of files that were set aside, oldest first. Numbers may be missing. */
-    private List<String> asides() throws IOException {
-        return place.names().stream()
-                .filter(NUMBERED.asMatchPredicate())
-                .sorted(Comparator.comparing(NodeDirectory::numberOf))
-                .toList();
-    }
-
-    /** It need not exist. */
-    private String lastAside() throws IOException {
-        return asides().stream().reduce(ASIDE + 1, (older, newer) -> newer);
-    }
-
-    private static BigInteger numberOf(String aside) {
-        return new BigInteger(aside.substring(ASIDE.length()));
-    }
-
-    private String nextAside() throws IOException {
-        List<String> all = asides();
-        return ASIDE + (all.isEmpty() ? BigInteger.ZERO : numberOf(all.get(all.size() - 1))).add(BigInteger.ONE);
-    }
-
     private void load() throws IOException {
         finishReplacement();
+        if (place.has(place.lastAside() + MOVING)) {
+            moveAside(true);
+        }
         try {
             standing = read();
         } catch (DamagedLogException e) {

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.log;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 
 /** The folders with the durable state of a node. */
 interface NodeStorage {
+
+    String ASIDE = "aside-";
 
     /** Returns the top folder, with the lock and the marker files. */
     Disk top();
@@ -45,6 +48,27 @@ interface NodeStorage {
 
     /** Deletes a folder, and all that is in it. */
     void delete(String folder) throws IOException;
+
+    /** Returns the folders of files that were set aside, oldest first. Numbers may be missing. */
+    default List<String> asides() throws IOException {
+        return names().stream()
+                .filter(name -> name.matches(ASIDE + "[1-9][0-9]*"))
+                .sorted(Comparator.comparing(NodeStorage::numberOf))
+                .toList();
+    }
+
+    /** Returns the last of them, which need not exist. */
+    default String lastAside() throws IOException {
+        return asides().stream().reduce(ASIDE + 1, (older, newer) -> newer);
+    }
+
+    default String nextAside() throws IOException {
+        return ASIDE + (asides().isEmpty() ? BigInteger.ZERO : numberOf(lastAside())).add(BigInteger.ONE);
+    }
+
+    private static BigInteger numberOf(String aside) {
+        return new BigInteger(aside.substring(ASIDE.length()));
+    }
 
     /** A directory of the file system. */
     final class Real implements NodeStorage {

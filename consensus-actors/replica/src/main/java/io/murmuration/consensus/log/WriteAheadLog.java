@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private static final long HERE_BYTES_MAX_BESIDE_READS = 4 << 10;
 
     private static final long BLOCKED_MILLIS = 10_000;
+    private static final long PREPARER_MILLIS = 200;
 
     private record Queued(StorageAppend append, long bytes, long takenNanos) {}
 
@@ -93,6 +96,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
 
     /** Wakes the thread that prepares segments. An append must not, so it is not the monitor. */
     private final Semaphore preparations = new Semaphore(1);
+
+    private final ReentrantLock preparing = new ReentrantLock();
+    private boolean hasAwaitedPreparer;
 
     private final Object statsMonitor = new Object();
     private final Histogram.Counter appendToSync = new Histogram.Counter();
@@ -258,11 +264,25 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         }
     }
 
-    /** Returns whether {@link #close} would wait for a write. */
+    /** Returns whether {@link #close} would wait for the disk. Only the owner calls it. */
     public boolean isWriting() {
         synchronized (monitor) {
-            return failure == null && (writing || (!queue.isEmpty() && unsynced.isEmpty()));
+            if (failure == null && (writing || (!queue.isEmpty() && unsynced.isEmpty()))) {
+                return true;
+            }
         }
+        // Virtual time does not stand still for that thread, so a usual pass is awaited here.
+        long millis = hasAwaitedPreparer ? 0 : PREPARER_MILLIS;
+        hasAwaitedPreparer = true;
+        try {
+            if (preparing.tryLock(millis, TimeUnit.MILLISECONDS)) {
+                preparing.unlock();
+                return false;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return true;
     }
 
     /** Makes all queued appends durable, calls the listener, and closes the directory. */
@@ -409,7 +429,12 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private void prepare() {
         try {
             while (awaitPreparation()) {
-                space = log.prepareNext();
+                preparing.lock();
+                try {
+                    space = log.prepareNext();
+                } finally {
+                    preparing.unlock();
+                }
                 synchronized (monitor) {
                     retrying = true;
                     if (!unsynced.isEmpty()) {

@@ -46,8 +46,12 @@ class RecordCallsTest {
     private final Arbitration.Effects effects = (Arbitration.Effects) Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {Arbitration.Effects.class},
-            (proxy, method, all) -> done.add(method.getName()));
+            (proxy, method, all) -> done.add(method.getName()) && isWritable());
     private final RecordCalls calls = new RecordCalls(effects, new SplittableRandom(1), 0);
+
+    private boolean isWritable() {
+        return !done.contains("disk fails");
+    }
 
     private static ClusterRecord record() {
         return ClusterRecord.decode(STORED.getBytes(StandardCharsets.UTF_8));
@@ -186,7 +190,7 @@ class RecordCallsTest {
     }
 
     @Test
-    void aClaimThatIsOnlyReadIsSwappedAgainBeforeItsClusterStarts() {
+    void aClaimThatIsOnlyReadIsSwappedAgainAndNotedBeforeItsClusterStarts() {
         GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, -1, 2, CLUSTER, "v0");
         Arbitration node = new Arbitration(
                 new Arbitration.Settings(1, 20_000, 1, 1, 0, 0),
@@ -198,9 +202,14 @@ class RecordCallsTest {
 
         node.found("v1", record(), 0);
         assertThat(done).containsExactly("read", "swap");
+        done.add("disk fails");
         node.swapped("v2", 0);
+        assertThat(done).doesNotContain("start");
+        assertThat(node.waiting()).contains("check the disk");
+        done.clear();
+        node.listed(List.of(), 0);
 
-        assertThat(done).endsWith("start");
+        assertThat(done).endsWith("note", "start");
     }
 
     @Test

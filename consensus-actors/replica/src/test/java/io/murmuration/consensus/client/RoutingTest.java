@@ -484,6 +484,16 @@ class RoutingTest {
     }
 
     @Test
+    void aPartOfALogIsNotRequestedTwiceOverASlowLine() {
+        long call = rig.core.askAt("c", id -> new Request.CopyState(id, 7, 1), rig.in(15_000), rig.now);
+
+        rig.pass(14_000);
+
+        assertThat(rig.sent).filteredOn(each -> each.request().id() == call).hasSize(1);
+        assertThat(rig.failed).isEmpty();
+    }
+
+    @Test
     void aCommandWithoutSessionIsNotSentTwiceHoweverSlowTheAnswer() {
         long call = bare();
         rig.pass(2_900);

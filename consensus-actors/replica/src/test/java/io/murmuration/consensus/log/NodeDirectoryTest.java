@@ -9,13 +9,17 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +79,84 @@ class NodeDirectoryTest {
             assertThat(directory.standing()).isEqualTo(isBack ? new Standing.Initialised(0xc1, 0xa) : EMPTY);
             assertThat(directory.groups()).hasSize(isBack ? 1 : 0);
         }
+    }
+
+    /** Fails that call and each later one, as after a crash or on a disk that has gone. */
+    private static NodeStorage failing(NodeStorage place, AtomicInteger callsLeft) {
+        return (NodeStorage) Proxy.newProxyInstance(
+                NodeStorage.class.getClassLoader(), new Class<?>[] {NodeStorage.class}, (proxy, method, arguments) -> {
+                    if (!method.getName().equals("top") && callsLeft.decrementAndGet() < 0) {
+                        throw new IOException("Input/output error");
+                    }
+                    return method.invoke(place, arguments);
+                });
+    }
+
+    /** Interrupts work at each of its calls, and the next try at each too. The third one ends. */
+    private static void keepsLogWhereverInterrupted(Consumer<NodeDirectory> work) throws IOException {
+        NodeStorage.Memory start = new NodeStorage.Memory("a", false);
+        try (NodeDirectory directory = NodeDirectory.open(start)) {
+            directory.logDisk("store");
+            NodeFile.write(directory.logDisk("memo"), "kept", new byte[0]);
+            directory.found(0xc1, 0xa);
+        }
+        for (NodeStorage.Memory once : interrupted(start, work)) {
+            for (NodeStorage.Memory twice : interrupted(once, work)) {
+                try (NodeDirectory directory = NodeDirectory.open(twice)) {
+                    work.accept(directory);
+                    assertThat(directory.logDisk("memo").list()).containsExactly("kept");
+                }
+            }
+        }
+    }
+
+    private static List<NodeStorage.Memory> interrupted(NodeStorage.Memory start, Consumer<NodeDirectory> work) {
+        List<NodeStorage.Memory> states = new ArrayList<>();
+        while (true) {
+            NodeStorage.Memory place = start.copy();
+            AtomicInteger callsLeft = new AtomicInteger(states.size());
+            try (NodeDirectory directory = NodeDirectory.open(failing(place, callsLeft))) {
+                work.accept(directory);
+                return states;
+            } catch (IOException | LogException e) {
+                assertThat(callsLeft).as(e.toString()).hasNegativeValue();
+                states.add(place.copy());
+            }
+        }
+    }
+
+    @Test
+    void aClaimThatIsInterruptedAnywhereCostsNoLog() throws IOException {
+        keepsLogWhereverInterrupted(directory -> {
+            assertThat(directory.standing()).isEqualTo(new Standing.Initialised(0xc1, 0xa));
+            directory.noteClaim();
+            directory.setAside("a claim", true);
+            directory.discard();
+            directory.storeAcceptance(ACCEPTANCE);
+            directory.logDisk("memo");
+            try {
+                directory.takeBack(any -> true);
+            } catch (LogException e) {
+                assertThat(directory.isHalfReplaced())
+                        .as("the node must not go on")
+                        .isTrue();
+                throw e;
+            }
+        });
+    }
+
+    @Test
+    void aRejoinThatIsInterruptedAnywhereCostsNoSoundLog() throws IOException {
+        keepsLogWhereverInterrupted(directory -> {
+            if (directory.standing().equals(new Standing.Initialised(0xc1, 0xa))) {
+                directory.noteDamage("store");
+                directory.setAside("damage");
+            }
+            directory.logDisk("store");
+            directory.found(0xc1, 0xb);
+            assertThat(directory.asideWithSound(0xc2, "memo")).isEmpty();
+            directory.takeBackSound(0xc1, "memo");
+        });
     }
 
     /** The moves are those of {@code replace}, in its order. */

@@ -45,6 +45,7 @@ class WriteAheadLogTest {
             };
             log.offer(append(entry(1, 1)));
             writing.await();
+            boolean wasWriting = log.isWriting();
             for (int index = 2; index <= 11; index++) {
                 log.offer(append(entry(1, index)));
             }
@@ -53,6 +54,7 @@ class WriteAheadLogTest {
                 assertThat(next()).isEqualTo(append(entry(1, index)));
             }
 
+            assertThat(wasWriting).isTrue();
             LogStats stats = log.stats();
             assertThat(stats.batches()).isEqualTo(2);
             assertThat(stats.batchSizes().max()).isEqualTo(10);
@@ -93,6 +95,23 @@ class WriteAheadLogTest {
 
             assertThat(log.stats().batches()).isZero();
             assertThat(disk.operations - before).isLessThan(10);
+        }
+    }
+
+    @Test
+    void aSegmentThatIsBeingPreparedCountsAsAWrite() throws InterruptedException {
+        CountDownLatch preparing = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
+        SegmentedLog files = SegmentedLog.create(disk, Logs.IDENTITY, Logs.INITIAL, FEW, new Random(1));
+        disk.listener = () -> {
+            preparing.countDown();
+            awaitQuietly(goOn);
+        };
+        try (WriteAheadLog log = new WriteAheadLog(files, FEW, listener())) {
+            boolean wasWriting = preparing.await(60, TimeUnit.SECONDS) && log.isWriting();
+            goOn.countDown();
+
+            assertThat(wasWriting).isTrue();
         }
     }
 

@@ -166,6 +166,18 @@ class GroupsSimulationTest {
         play(seed, hasVolumes ? VOLUMES : withQuickClaims(), hasVolumes, Run::damageStore);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void norDoesItAtAnInstanceWhoseReplicaIsNoLongerNeeded(long seed) {
+        play(seed, withQuickClaims() + "\nautopilot.voters = 1", false, Run::damageSpare);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimWaitsForTheLogOfAMemberThatRestarts(long seed) {
+        play(seed, withQuickClaims(), false, Run::restartSlowly);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -344,6 +356,40 @@ class GroupsSimulationTest {
             platform.pass(UNTIL_GIVEN.multipliedBy(2));
             platform.crash(some().subList(0, 1));
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
+        }
+
+        void damageSpare() {
+            Instance voter = platform.start(1).get(0);
+            Instance spare = platform.start(2).get(random.nextInt(2));
+            run(spare);
+            write(spare);
+            platform.crash(List.of(spare));
+            platform.start(1);
+            platform.pass(UNTIL_GIVEN);
+            MemoryDirectory disk = spare.disk.afterCrash();
+            disk.damage("store");
+            platform.restart(spare, disk);
+            pause();
+            run(voter);
+            platform.pass(UNTIL_GIVEN.multipliedBy(2));
+            platform.await("the group answers", () -> reads(voter));
+        }
+
+        void restartSlowly() {
+            List<Instance> lost = threeVoters();
+            Instance survivor = lost.remove(random.nextInt(3));
+            Instance spare = platform.start(1).get(0);
+            run(spare);
+            write(spare);
+            platform.crash(List.of(spare));
+            platform.startsConsensus = false;
+            Instance slow = platform.restart(spare);
+            platform.await(slow.joined);
+            platform.crash(lost);
+            platform.pass(Duration.ofSeconds(35 + random.nextInt(15)));
+            slow.coordination.start();
+            run(survivor);
+            platform.await("the group answers", () -> reads(survivor));
         }
 
         void loseWinner() {

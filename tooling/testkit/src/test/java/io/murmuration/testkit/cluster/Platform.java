@@ -6,6 +6,7 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.discovery.ContactPoints;
 import io.murmuration.membership.member.Address;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class Platform implements AutoCloseable {
         final CompletableFuture<?> joined;
         volatile String waiting = "";
 
-        Instance(int number, MemoryDirectory disk, NodeInstance process) {
+        Instance(int number, MemoryDirectory disk, NodeInstance process, boolean startsConsensus) {
             this.disk = disk;
             this.number = number;
             this.process = process;
@@ -60,7 +61,9 @@ final class Platform implements AutoCloseable {
             coordination.listen(
                     event -> waiting = event instanceof CoordinationEvent.Waiting wait ? wait.why() : waiting,
                     Runnable::run);
-            joined = process.join();
+            joined = startsConsensus
+                    ? process.join()
+                    : Membership.get(process.system()).join().toCompletableFuture();
         }
 
         String name() {
@@ -71,6 +74,7 @@ final class Platform implements AutoCloseable {
     final List<Instance> running = new CopyOnWriteArrayList<>();
     final List<Address> listed = new CopyOnWriteArrayList<>();
     Consumer<Instance> atStart = instance -> {};
+    boolean startsConsensus = true;
 
     private final VirtualTimeLoop loop = new VirtualTimeLoop();
     private final Links links = new Links();
@@ -126,7 +130,10 @@ final class Platform implements AutoCloseable {
                         "murmuration.membership { seeds = [], discovery.method = \"" + Seeds.class.getName() + "\" }"))
                 .withFallback(new ClusterSettings(3, 1, settings + more).of(number, lane.number));
         Instance instance = new Instance(
-                number, disk, NodeInstance.start(new NodeInstance.Start(lane, disk, config, random.split())));
+                number,
+                disk,
+                NodeInstance.start(new NodeInstance.Start(lane, disk, config, random.split())),
+                startsConsensus);
         atStart.accept(instance);
         all.add(instance);
         running.add(instance);

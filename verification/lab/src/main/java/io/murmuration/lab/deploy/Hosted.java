@@ -230,15 +230,21 @@ final class Hosted implements LocalReplicas {
         }
         long index = node.pod.disk.log().lastIndex();
         Parking.Log end = new Parking.Log(0, node.pod.disk.log().term(index), index, List.of());
-        Frozen frozen = (isFinal, progress, saved) -> Objects.requireNonNull(node.arbiter)
-                .save(own.cluster, last, isFinal, stored -> {
-                    if (stored != null && !isFinal) {
-                        node.world.judge.leftLog(own.cluster, end);
-                    }
-                    saved.accept(stored);
-                });
+        boolean[] isClosing = {false};
+        Frozen frozen = (isFinal, progress, saved) -> {
+            Invariant.BACKUP_FIRST.require(!isClosing[0], () -> node + " has closed its logs first");
+            Objects.requireNonNull(node.arbiter).save(own.cluster, last, isFinal, stored -> {
+                if (stored != null && !isFinal) {
+                    node.world.judge.leftLog(own.cluster, end);
+                }
+                saved.accept(stored);
+            });
+        };
         // The groups of applications are collected meanwhile.
-        node.after(node.random.nextLong(100 * DeployPlan.MILLI), () -> then.accept(frozen));
+        node.after(node.random.nextLong(100 * DeployPlan.MILLI), () -> {
+            then.accept(frozen);
+            isClosing[0] = true;
+        });
     }
 
     @Override

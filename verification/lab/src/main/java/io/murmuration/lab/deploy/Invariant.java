@@ -8,6 +8,7 @@ public enum Invariant implements Guarantee {
     ONE_CLUSTER("only the cluster of the record answers; without one, only the newest, after the end of the others"),
     ONE_HOLDER("no lock has two holders, each by its own clock"),
     ORIGIN_NAMED("the first record of a cluster from a backup names that backup, and lets it wait for its voters"),
+    BACKUP_FIRST("the last backup of a node waits for no log to close, whose disk may hang"),
     LOG_KEPT("a cluster from a backup has all of the log of each voter that has left a backup"),
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
     VOTERS_KEPT("without an arbiter, a crash never lowers the number of voters"),

@@ -161,6 +161,15 @@ public final class FormerGroups {
         return List.copyOf(best.values());
     }
 
+    /** Returns a backup with these states, of groups that it misses. */
+    public Backup addTo(Backup backup) {
+        Backup all = backup;
+        for (Copy each : best.values()) {
+            all = all.withEarlier(each.frozen());
+        }
+        return all;
+    }
+
     /** A store that is older than a group must learn of it, or a node would found it again. */
     public void registerIn(Store store, Applied at, long founder) {
         Bytes value = Bytes.of(Long.toHexString(founder));

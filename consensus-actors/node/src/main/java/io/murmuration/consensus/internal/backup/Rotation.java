@@ -45,11 +45,7 @@ final class Rotation {
                 groups.offer(own, next.head().clusterId(), 0, "this backup");
             }
         }
-        Backup all = next;
-        for (FormerGroups.Copy best : groups.all()) {
-            all = all.withEarlier(best.frozen());
-        }
-        return all;
+        return groups.addTo(next);
     }
 
     /**

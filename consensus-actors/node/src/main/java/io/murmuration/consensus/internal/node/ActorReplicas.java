@@ -9,6 +9,7 @@ import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.life.LocalReplicas;
+import io.murmuration.consensus.life.StoredBackup;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.store.StoreCodec;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,10 +204,22 @@ record ActorReplicas(
             if (last == null) {
                 refused.accept(String.valueOf(failure.getMessage()));
             } else {
-                then.accept((isFinal, progress, saved) ->
-                        Objects.requireNonNull(arbiter).saveLast(last, isFinal, progress, saved));
+                then.accept(new LastBackup(last, arbiter));
             }
         }));
+    }
+
+    private record LastBackup(Backup last, @Nullable ArbiterClient arbiter) implements Frozen {
+
+        @Override
+        public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
+            Objects.requireNonNull(arbiter).saveLast(last, isFinal, progress, then);
+        }
+
+        @Override
+        public void saveWhatFits(Runnable then) {
+            Objects.requireNonNull(arbiter).saveWhatFits(last, then);
+        }
     }
 
     @Override

@@ -610,7 +610,9 @@ final class ApplicationGroups {
                     ? when(() -> !open.contains(name)).thenCompose(closed -> state(name, last, room))
                     : read(name, room);
         }
-        if (last && each.hasFailed) {
+        boolean isAlone = each.isOnlyVoter() && each.isReadyLeader();
+        // Such a replica has all in its heap, and need not wait for a disk that is full or hangs.
+        if (last && each.hasFailed && !(isAlone && each.diskFull)) {
             return state(name, false, room)
                     .thenComposeAsync(
                             inHeap -> stop(each)
@@ -618,7 +620,7 @@ final class ApplicationGroups {
                                     .thenApply(inHeap::orAtLeast),
                             actor);
         }
-        if (last && !(each.isOnlyVoter() && each.isReadyLeader())) {
+        if (last && !isAlone) {
             // Its state machine may lag behind its log, as after a restart.
             return stop(each).thenCompose(stopped -> read(name, room));
         }

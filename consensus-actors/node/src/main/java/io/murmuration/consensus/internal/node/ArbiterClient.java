@@ -224,6 +224,10 @@ final class ArbiterClient implements ArbiterCalls {
                 });
     }
 
+    void saveWhatFits(Backup failed, Runnable then) {
+        node.aside(() -> storage.saveWhatFits(failed), isSaved -> then.run(), error -> then.run());
+    }
+
     private final class Kept implements StoredBackup {
         private final Written written;
         private final long revision;

@@ -50,6 +50,11 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
     }
 
     @Override
+    public boolean hasSoundLogs(long cluster) {
+        return !storage.logs().soundLogs(cluster).isEmpty();
+    }
+
+    @Override
     public boolean isHalfReplaced() {
         return directory.isHalfReplaced();
     }

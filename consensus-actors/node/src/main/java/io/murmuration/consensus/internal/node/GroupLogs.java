@@ -29,7 +29,6 @@ import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -112,17 +111,30 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * log than that of this node. So those return with the next replica of the store.
      */
     SegmentedLog openStore(ReplicaIdentity identity) {
-        try {
-            directory.takeBackSound(identity.clusterId());
-        } catch (IOException | LogException e) {
-            LOG.error("logs of groups may stay in a folder aside-N: reason={}", e.getMessage());
-        }
+        soundLogs(identity.clusterId()).forEach(group -> directory.takeBackSound(identity.clusterId(), group));
         try {
             return open(Coordination.STORE, identity);
         } catch (DamagedLogException damaged) {
             directory.noteDamage(Coordination.STORE);
             throw damaged;
         }
+    }
+
+    /** Returns their groups. One that an error hides is looked for again before it starts here. */
+    List<String> soundLogs(long cluster) {
+        List<String> found = new ArrayList<>();
+        try {
+            directory.forEachLogAside((group, disk) -> {
+                if (!directory.asideWithSound(cluster, group).isEmpty()) {
+                    found.add(group);
+                }
+            });
+        } catch (LogException e) {
+            LOG.error(
+                    "logs of groups may stay in a folder aside-N until this node runs them or starts again: reason={}",
+                    e.getMessage());
+        }
+        return found;
     }
 
     /**

@@ -213,7 +213,11 @@ final class LogHandover {
      * must not run here. Completes in the actor.
      */
     CompletionStage<Boolean> settle(String name) {
-        return groups.withLog(name, () -> logs.directory().copies().contains(name))
+        long cluster = host.clusterId();
+        return groups.withLog(name, () -> {
+                    logs.directory().takeBackSound(cluster, name);
+                    return logs.directory().copies().contains(name);
+                })
                 .thenCompose(hasCopy -> !hasCopy
                         ? CompletableFuture.completedStage(false)
                         : groups.inStore(name)

@@ -17,6 +17,7 @@ import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
@@ -38,6 +39,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +48,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -282,7 +286,9 @@ final class TransientStorage {
 
     private Built replaceFiles(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
             throws IOException {
-        if (directory.standing() instanceof Standing.Initialised && !GenerationNote.isRestored(directory.note())) {
+        boolean mayReturn =
+                directory.standing() instanceof Standing.Initialised && !GenerationNote.isRestored(directory.note());
+        if (mayReturn) {
             directory.noteClaim();
         }
         try {
@@ -290,7 +296,7 @@ final class TransientStorage {
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros);
         } finally {
-            if (!(directory.standing() instanceof Standing.Initialised)) {
+            if (mayReturn && !(directory.standing() instanceof Standing.Initialised)) {
                 directory.takeBack(any -> true);
             }
         }
@@ -313,35 +319,69 @@ final class TransientStorage {
     void leaveStore(Claim claim, String node) {
         ClusterRecord former = claim.former();
         if (claim.replica() != null && former != null) {
-            leaveStore(former.cluster(), node);
+            leaveLogs(former.cluster(), node, false);
         }
     }
 
-    private void leaveStore(long cluster, String node) {
+    private boolean leaveLogs(long cluster, String node, boolean withGroups) {
         try {
-            directory.whileOpen(() -> directory.standing() instanceof Standing.Initialised own
+            return directory.whileOpen(() -> directory.standing() instanceof Standing.Initialised own
                     && own.clusterId() == cluster
-                    && saveLog(own, node));
+                    && saveLog(own, node, withGroups));
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for another claimant: reason={}", e.getMessage());
+            return false;
         }
     }
 
-    private boolean saveLog(Standing.Initialised own, String node) {
+    private boolean saveLog(Standing.Initialised own, String node, boolean withGroups) {
         ReplicaIdentity identity = new ReplicaIdentity(own.clusterId(), own.replicaId());
         try (SegmentedLog files = logs().open(Coordination.STORE, identity)) {
             Parking.Log end =
                     new Parking.Log(own.replicaId(), files.term(files.lastIndex()), files.lastIndex(), List.of());
-            if (!end.equals(left)) {
+            if (withGroups || !end.equals(left)) {
                 SessionTable sessions = new SessionTable();
                 Store store = new Store(sessions);
                 FrozenGroup state = new GroupReplay(store, sessions)
                         .freeze(files, meta -> files.snapshots().open(meta).chunks());
-                Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
-                Backup.Head head = new Backup.Head(own.clusterId(), node, now, false, GroupLogs.foundedIn(store));
-                left = saveForNext(new Backup(head, List.of(state))) ? end : left;
+                Supplier<Backup.Head> head = () -> new Backup.Head(
+                        own.clusterId(),
+                        node,
+                        Instant.ofEpochMilli(System.currentTimeMillis()),
+                        false,
+                        GroupLogs.foundedIn(store));
+                if (withGroups) {
+                    return saveWithGroups(head, state, store);
+                }
+                left = saveForNext(new Backup(head.get(), List.of(state))) ? end : left;
             }
             return end.equals(left);
+        }
+    }
+
+    /** Leaves out the largest group until the others fit. */
+    private boolean saveWithGroups(Supplier<Backup.Head> head, FrozenGroup state, Store store) {
+        long cluster = head.get().clusterId();
+        FormerGroups groups = new FormerGroups(List.of(cluster), directory.folder());
+        Spool parts = Spool.of(state.content(), directory.folder());
+        try {
+            new FormerLogs(logs(), cluster).offerTo(groups, any -> false);
+            groups.removeIf(each -> GroupLogs.isReplaced(each, store, cluster));
+            while (!groups.all().isEmpty()) {
+                if (saveForNext(groups.addTo(new Backup(head.get(), List.of(state.with(parts)))))) {
+                    return true;
+                }
+                String largest = Collections.max(
+                                groups.all(),
+                                Comparator.comparingLong(each -> each.parts().bytes()))
+                        .name();
+                LOG.error("the last backup leaves a group out, whose log stays in {}: group={}", place(), largest);
+                groups.removeIf(each -> each.name().equals(largest));
+            }
+            return false;
+        } finally {
+            parts.clear();
+            groups.clear();
         }
     }
 
@@ -563,12 +603,15 @@ final class TransientStorage {
     /** Stores the last backup of this node. Returns null if that has failed. */
     @Nullable
     Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) {
-        Written written = save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
-        if (written == null && last.positions().size() > 1) {
-            // The arbiter may have room for the store without its groups.
-            leaveStore(last.head().clusterId(), last.head().node());
-        }
-        return written;
+        return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+    }
+
+    /** The arbiter may have room for a part of that. The store comes first, as time is short. */
+    boolean saveWhatFits(Backup failed) {
+        Backup.Head head = failed.head();
+        return failed.positions().size() > 1
+                && leaveLogs(head.clusterId(), head.node(), false)
+                && leaveLogs(head.clusterId(), head.node(), true);
     }
 
     private @Nullable Written save(

@@ -8,6 +8,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.BackupFolder;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.backup.Spool;
@@ -64,6 +65,51 @@ class LargeLogsTest {
         }
     }
 
+    static final class Copy {
+        private Copy() {}
+
+        public static void main(String[] arguments) {
+            Spool parts = Spool.of(GroupReplica.initialSnapshot(List.of(SELF)), Path.of(arguments[0]));
+            // The section of the state machine: each part has its length, and a 0 ends it.
+            for (int part = 0; part < Integer.parseInt(arguments[1]); part++) {
+                parts.add(ByteBuffer.allocate(4 + (1 << 20)).putInt(1 << 20).array());
+            }
+            parts.add(new byte[4]);
+            try (NodeDirectory directory = NodeDirectory.open(Path.of(arguments[0], "node"))) {
+                new GroupLogs(directory, LogSettings.DEFAULT)
+                        .copy("memo", new Parking.Log(2, 2, 9, List.of()), parts, 7, SELF);
+                System.out.println("copied " + directory.copies());
+            } catch (IllegalStateException refused) {
+                System.out.println(refused.getMessage());
+            }
+        }
+    }
+
+    private String runInSmallHeap(Class<?> program, String argument) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx64m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        program.getName(),
+                        folder.toString(),
+                        argument)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    @Test
+    @Tag("slow")
+    void aNodeCopiesOnlyAStateThatItsHeapCanRun() throws IOException, InterruptedException {
+        assertThat(runInSmallHeap(Copy.class, "" + MEGABYTES)).contains("its state needs a heap of");
+        assertThat(runInSmallHeap(Copy.class, "18")).contains("its state needs a heap of");
+        assertThat(runInSmallHeap(Copy.class, "4")).contains("copied [memo]");
+    }
+
     private static Entry entry(int number) {
         return new Entry(
                 2,
@@ -88,19 +134,8 @@ class LargeLogsTest {
                     .close();
         }
 
-        Process recovery = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Recovery.class.getName(),
-                        folder.toString(),
-                        backups.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(recovery.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        runInSmallHeap(Recovery.class, backups.toString());
 
-        assertThat(recovery.waitFor()).as(output).isZero();
         assertThat(new BackupFolder(backups, 7, 1)
                         .latest()
                         .orElseThrow()

@@ -1,0 +1,109 @@
+package io.murmuration.consensus.internal.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.CoordinationSettings;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.backup.TransientBackups;
+import io.murmuration.consensus.internal.backup.TransientFounding;
+import io.murmuration.consensus.log.LogSettings;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.Entry;
+import io.murmuration.consensus.raft.EntryType;
+import io.murmuration.consensus.raft.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class TransientStorageTest {
+
+    private static final ReplicaAddress SELF = new ReplicaAddress(1, "a", "a:1");
+    private static final int ROOM = 50_000;
+
+    @TempDir
+    private Path folder;
+
+    private static boolean saveWhatFits(TransientBackups backups) throws IOException {
+        LogSettings log = LogSettings.DEFAULT.inHeap();
+        try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
+            new TransientFounding(7, List.of(SELF), 1_798_286_400_000_000L, null, false, QuietTimes.NONE)
+                    .found(directory, log, SELF.replica(), true);
+            Map.of("large", 2 * ROOM, "small", 1).forEach((group, bytes) -> {
+                Chunks content = new GroupImage(GroupReplica.initialSnapshot(List.of(SELF)))
+                        .content(List.of(new Entry(2, 2, EntryType.NORMAL, new byte[bytes]))
+                                .iterator());
+                new NewCluster(7, directory::logDisk, log)
+                        .takeGroup(group, SELF, new SnapshotMeta(1, 2, Configuration.EMPTY), content)
+                        .close();
+            });
+            Backup failed = new Backup(
+                    new Backup.Head(7, "a", Instant.EPOCH, true, List.of()),
+                    Stream.of("store", "large", "small")
+                            .map(name -> new FrozenGroup(name, 1, 1, 1, () -> null))
+                            .toList());
+            return new TransientStorage(CoordinationSettings.defaults(), directory, backups, null).saveWhatFits(failed);
+        }
+    }
+
+    private Arbiter withLittleRoom() {
+        FolderArbiter real = new FolderArbiter(folder);
+        return (Arbiter) Proxy.newProxyInstance(
+                Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(real, arguments);
+                    if (method.getName().equals("put") && real.sizeOf((String) arguments[0]) > ROOM) {
+                        real.delete((String) arguments[0]);
+                        throw new IOException("No space left on device");
+                    }
+                    return result;
+                });
+    }
+
+    @Test
+    void aLastBackupLeavesOutOnlyTheGroupForWhichTheArbiterHasNoRoom() throws IOException {
+        TransientBackups backups = new TransientBackups(withLittleRoom(), "shop", 2);
+
+        assertThat(saveWhatFits(backups)).isTrue();
+
+        TransientBackups.Best best = backups.best(null).orElseThrow();
+        assertThat(best.isFinal()).isFalse();
+        try (InputStream in = backups.open(best.name())) {
+            assertThat(Backup.verify(in).groups())
+                    .extracting(Backup.Group::name)
+                    .containsExactly("store", "small");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aBackupForTheNextClaimantIsGivenUpIfItHangs() throws IOException {
+        CompletableFuture<Long> answer = new CompletableFuture<>();
+        FolderArbiter arbiter = new FolderArbiter(folder, at -> answer.join());
+        try {
+            assertThat(saveWhatFits(new TransientBackups(arbiter, "shop", 2))).isFalse();
+            assertThat(answer.getNumberOfDependents()).as("calls that hang").isOne();
+        } finally {
+            answer.cancel(false);
+        }
+    }
+}
