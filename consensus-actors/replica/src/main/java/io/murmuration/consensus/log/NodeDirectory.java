@@ -480,6 +480,7 @@ public final class NodeDirectory implements AutoCloseable {
     /** Notes that the files are about to be set aside only as the log of this group is damaged. */
     @InternalApi
     public void noteDamage(String group) {
+        copies().forEach(this::logDisk); // A copy returns with the folder of its group.
         groups().stream().filter(other -> !other.equals(group)).forEach(other -> write(SOUND + other, new byte[0]));
     }
 
@@ -489,6 +490,9 @@ public final class NodeDirectory implements AutoCloseable {
         String aside = asideWithSound(clusterId, group);
         try {
             if (!aside.isEmpty()) {
+                if (place.has(aside + "/" + COPIES + "/" + group)) {
+                    place.moveOut(COPIES + "/" + group, aside);
+                }
                 place.moveOut(GROUPS + "/" + group, aside);
             }
         } catch (IOException e) {

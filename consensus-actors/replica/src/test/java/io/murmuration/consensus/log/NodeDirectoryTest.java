@@ -98,6 +98,7 @@ class NodeDirectoryTest {
         try (NodeDirectory directory = NodeDirectory.open(start)) {
             directory.logDisk("store");
             NodeFile.write(directory.logDisk("memo"), "kept", new byte[0]);
+            NodeFile.write(directory.copyDisk("copied"), "kept", new byte[0]);
             directory.found(0xc1, 0xa);
         }
         for (NodeStorage.Memory once : interrupted(start, work)) {
@@ -105,6 +106,7 @@ class NodeDirectoryTest {
                 try (NodeDirectory directory = NodeDirectory.open(twice)) {
                     work.accept(directory);
                     assertThat(directory.logDisk("memo").list()).containsExactly("kept");
+                    assertThat(directory.copyDisk("copied").list()).containsExactly("kept");
                 }
             }
         }
@@ -156,6 +158,7 @@ class NodeDirectoryTest {
             directory.found(0xc1, 0xb);
             assertThat(directory.asideWithSound(0xc2, "memo")).isEmpty();
             directory.takeBackSound(0xc1, "memo");
+            directory.takeBackSound(0xc1, "copied");
         });
     }
 

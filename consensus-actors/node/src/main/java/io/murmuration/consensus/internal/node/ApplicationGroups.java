@@ -494,8 +494,7 @@ final class ApplicationGroups {
 
     private CompletionStage<Boolean> stop(HostedReplica each) {
         if (each.equals(host.hosted(each.name))) {
-            each.isDraining = true;
-            each.actor.tell(RaftActor.Wake.DRAIN);
+            each.drain();
         }
         return when(() -> !each.equals(host.hosted(each.name)));
     }

@@ -556,6 +556,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             hosts.groups.run(host.replicated());
         } else if (settings.role() == CoordinationSettings.Role.VOTER) {
             pendingGroups.add(host.replicated());
+            if (news.joined() != null) {
+                LOG.info(
+                        "a group runs here only once this node has a replica of the store: group={}",
+                        host.replicated().name());
+            }
         }
         return this;
     }

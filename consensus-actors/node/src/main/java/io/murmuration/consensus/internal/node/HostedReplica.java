@@ -152,4 +152,11 @@ final class HostedReplica {
                 ? null
                 : translate(led);
     }
+
+    void drain() {
+        if (!isDraining) {
+            isDraining = true;
+            actor.tell(RaftActor.Wake.DRAIN);
+        }
+    }
 }

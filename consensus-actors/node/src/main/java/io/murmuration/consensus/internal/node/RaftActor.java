@@ -106,6 +106,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftActor.class);
 
+    private static final Duration DRAIN_PAUSE = Duration.ofMillis(10);
+    private static final int LOOKS_UNTIL_WARNING = 500;
+
     /** Within this time after a read, another one is likely. */
     private static final long READS_NANOS = 20_000_000;
 
@@ -276,6 +279,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     private boolean turnComing;
     private boolean stopped;
     private boolean ended;
+    private long drainLooks;
 
     private RaftActor(
             ActorContext<Command> context,
@@ -472,16 +476,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         if (wake == Wake.CLOSE) {
             replica.close("its node leaves");
             replica.turn(now, System.currentTimeMillis());
-            return Behaviors.stopped();
+            return drain();
         } else if (wake == Wake.DRAIN) {
-            replica.close("its node has stopped it");
-            stopped = true;
-            if (!log.isWriting()) {
-                return Behaviors.stopped();
-            }
-            getContext()
-                    .scheduleOnce(parts.settings().raft().tick(), getContext().getSelf(), wake);
-            return this;
+            return drain();
         } else if (wake == Wake.TURN) {
             turnComing = false;
             return turn(now);
@@ -495,6 +492,19 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             reportEnded();
         }
         return turnComing ? this : turn(now);
+    }
+
+    private Behavior<Command> drain() {
+        replica.close("its node has stopped it");
+        stopped = true;
+        if (!log.isWriting()) {
+            return Behaviors.stopped();
+        }
+        if (++drainLooks == LOOKS_UNTIL_WARNING) {
+            LOG.warn("a replica cannot stop until its disk has answered a write: group={}", settings.group());
+        }
+        getContext().scheduleOnce(DRAIN_PAUSE, getContext().getSelf(), Wake.DRAIN);
+        return this;
     }
 
     private void lookAtDisk(long now) {

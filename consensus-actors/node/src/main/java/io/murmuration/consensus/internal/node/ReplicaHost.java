@@ -529,7 +529,7 @@ final class ReplicaHost {
         } else if (event instanceof GroupEvent.Outdated outdated) {
             each.outdated = outdated.why();
             if (!isStore) {
-                context.stop(each.actor);
+                each.drain();
             }
         }
         if (event instanceof GroupEvent.Reconfigured reconfigured) {
@@ -564,7 +564,7 @@ final class ReplicaHost {
             noteBackupProblem("");
             each.leader = changed;
             if (whenStopped != null && changed.role() != Role.LEADER) {
-                context.stop(each.actor);
+                each.drain();
             }
         }
         passOn(each, event);
@@ -757,7 +757,7 @@ final class ReplicaHost {
         return store == null || whenStopped != null ? "" : store.outdated;
     }
 
-    /** Stops all replicas immediately, then calls {@code then}. */
+    /** Stops all replicas without a handover, then calls {@code then}. */
     void abandon(Runnable then) {
         whenStopped = then;
         closing = true;
@@ -765,7 +765,7 @@ final class ReplicaHost {
         if (backups != null) {
             context.stop(backups);
         }
-        replicas.values().forEach(each -> context.stop(each.actor));
+        replicas.values().forEach(HostedReplica::drain);
         endIfEmpty();
     }
 
