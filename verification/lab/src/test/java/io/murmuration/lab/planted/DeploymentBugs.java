@@ -81,8 +81,17 @@ final class DeploymentBugs {
             Bug.of("arbiter", "a node that joins trusts what it has read before")
                     .at("bootstrap.Arbitration", "calls.doubt(now);", "")
                     .foundBy("NO_FALSE_ALARM"),
+            Bug.of("arbiter", "the last backup waits until the logs have closed")
+                    .at(
+                            "life.NodeLife",
+                            "last -> save(last, isLast, progress, close)",
+                            "last -> stopReplicas(() -> save(last, isLast, progress, close))")
+                    .foundBy("BACKUP_FIRST"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
-                    .at("life.Generations", "life.leaveCluster(() -> files.setAside(why));", "")
+                    .at(
+                            "life.Generations",
+                            "ClusterRecord record = core.record();",
+                            "ClusterRecord record = core.record(); if (built == null) return;")
                     .foundBy("PROGRESS", "NO_FALSE_ALARM"));
 
     private DeploymentBugs() {}

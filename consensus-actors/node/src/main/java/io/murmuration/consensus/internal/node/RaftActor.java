@@ -294,29 +294,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         lookedNanos = runtime.nowNanos();
         group = GroupId.of(settings.group());
         ActorRef<Command> self = context.getSelf();
-        log = new WriteAheadLog(parts.log(), parts.settings().log(), new WriteAheadLog.Listener() {
-            @Override
-            public void durable(StorageAppend append) {
-                self.tell(new Durable(append));
-            }
-
-            @Override
-            public void failed(LogException reason) {
-                self.tell(new LogFailed(reason));
-            }
-
-            @Override
-            public void blocks() {
-                LOG.error(
-                        "the replicas of this node wait for a write that its disk does not answer: group={}",
-                        settings.group());
-            }
-
-            @Override
-            public void waits(DiskFullException reason) {
-                self.tell(new LogWaits(String.valueOf(reason.getMessage())));
-            }
-        });
+        log = new WriteAheadLog(parts.log(), parts.settings().log(), logListener(self));
         // Writing a large snapshot takes many seconds, for which no transfer may wait.
         Behavior<SnapshotActor.Command> files =
                 SnapshotActor.create(log.snapshots(), settings.heap().defersSnapshots(), self.narrow());
@@ -343,6 +321,32 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             timers.startTimerAtFixedRate(Wake.TICK, Duration.ofNanos(settings.tickNanos()));
         }
         wantTurn();
+    }
+
+    private WriteAheadLog.Listener logListener(ActorRef<Command> self) {
+        return new WriteAheadLog.Listener() {
+            @Override
+            public void durable(StorageAppend append) {
+                self.tell(new Durable(append));
+            }
+
+            @Override
+            public void failed(LogException reason) {
+                self.tell(new LogFailed(reason));
+            }
+
+            @Override
+            public void blocks() {
+                LOG.error(
+                        "the replicas of this node wait for a write that its disk does not answer: group={}",
+                        settings.group());
+            }
+
+            @Override
+            public void waits(DiskFullException reason) {
+                self.tell(new LogWaits(String.valueOf(reason.getMessage())));
+            }
+        };
     }
 
     private void logLoading() {
