@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param self the name of that node
  * @param instances ordered by name, including those that are dead or have left
  * @param clients the addresses of the live members with {@code role = client}
- * @param restarting the live members that were instances, and have not said yet what they are now
  */
-public record Fleet(String self, List<Instance> instances, List<Address> clients, List<String> restarting) {
+public record Fleet(String self, List<Instance> instances, List<Address> clients) {
 
     /** The tag of a member that names its failure zone: a rack, a data centre, a cloud zone. */
     public static final String ZONE_TAG = "zone";
@@ -62,11 +61,6 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
     public Fleet {
         instances = List.copyOf(instances);
         clients = List.copyOf(clients);
-        restarting = List.copyOf(restarting);
-    }
-
-    public Fleet(String self, List<Instance> instances, List<Address> clients) {
-        this(self, instances, clients, List.of());
     }
 
     /** Creates a fleet without clients. */
@@ -82,7 +76,6 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
     public Fleet next(MembershipView view) {
         List<Instance> next = new ArrayList<>(instances.size() + 1);
         List<Address> ofClients = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
         int at = 0;
         for (Member member : view.members()) {
             while (at < instances.size() && instances.get(at).name().compareTo(member.name()) < 0) {
@@ -93,17 +86,10 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
             } else if (member.isLive() && Part.CLIENT.isOf(member)) {
                 ofClients.add(member.address());
             } else {
-                NodeAdvertisement said = NodeAdvertisement.of(member).orElse(null);
-                boolean wasInstance =
-                        at < instances.size() && instances.get(at).name().equals(member.name());
-                if (said != null) {
-                    next.add(new Instance(member, said));
-                } else if (member.isLive() && (wasInstance || restarting.contains(member.name()))) {
-                    unknown.add(member.name());
-                }
+                NodeAdvertisement.of(member).ifPresent(said -> next.add(new Instance(member, said)));
             }
         }
-        return new Fleet(view.self(), next, ofClients, unknown);
+        return new Fleet(view.self(), next, ofClients);
     }
 
     public static String zoneOf(Member member) {

@@ -32,9 +32,6 @@ final class Grounds {
     private boolean hold;
     private long holdNanos;
 
-    /** Since when only members that restart hold the claim up; null before that. */
-    private @Nullable Long restartNanos;
-
     /** A replica that builds the next cluster no longer answers, so this never falls. */
     private long replicasAhead;
 
@@ -56,7 +53,6 @@ final class Grounds {
             version = calls.version();
             hold = false;
             replicasAhead = 0;
-            restartNanos = null;
         }
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen) + (hasFailedNode(seen) ? 1 : 0));
         String why = whyNone(seen, seeds);
@@ -75,25 +71,13 @@ final class Grounds {
         long turn = replicasAhead * REPLICA_TURN_NANOS + before.size() * TURN_NANOS;
         if (now - holdNanos >= turn + (calls.record() == null ? settings.settleNanos() : 0)) {
             passedOver = silent(seen, seeds);
-            return whyRestarting(seen.fleet().restarting(), now);
+            return "";
         } else if (replicasAhead > 0) {
             return "this node waits for a more advanced replica to continue the store";
         }
         return before.isEmpty()
                 ? "this node prepares to found a cluster"
                 : "this node lets " + before.get(0) + ", the node with the lowest name, found the cluster";
-    }
-
-    /** Such a member may have the only log of a group, and cannot be asked for it yet. */
-    private String whyRestarting(List<String> names, long now) {
-        ClusterRecord record = calls.record();
-        if (names.isEmpty() || record == null || record.state == State.CLOSED) {
-            return "";
-        }
-        restartNanos = Objects.requireNonNullElse(restartNanos, now);
-        return now - restartNanos < REPLICA_TURN_NANOS
-                ? "this node waits for the logs of " + names + " after a restart"
-                : "";
     }
 
     private String whyNone(Situation seen, @Nullable List<Address> seeds) {

@@ -28,7 +28,6 @@ class GroundsTest {
     private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
     private final Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
     private Survey survey = new Survey(List.of());
-    private List<String> restarting = List.of();
 
     private String whyNot(long now, Address... seeds) {
         Attributes attributes = new Attributes(1, OWN, Map.of(), Tags.none(), 1, 1);
@@ -36,7 +35,7 @@ class GroundsTest {
         NodeAdvertisement said = new NodeAdvertisement(
                         "a:1", 0, 0, true, 1, NodeAdvertisement.State.EMPTY, FeatureLevel.NEWEST)
                 .as(NodeAdvertisement.Kind.TRANSIENT);
-        Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)), List.of(), restarting);
+        Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)));
         return grounds.whyNot(new Situation(0, List.of(), fleet, survey), List.of(seeds), false, now);
     }
 
@@ -55,28 +54,14 @@ class GroundsTest {
         assertThat(whyNot(2_200 * MILLI, OWN)).isEmpty();
     }
 
-    private void findExpiredRecord() {
+    @Test
+    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangs() {
         ClusterRecord open = ClusterRecord.after(null, 5, 1);
         open.state = ClusterRecord.State.OPEN;
         open.leaseMillis = 6_000;
         open.waitMillis = 0;
         calls.read(0);
         calls.found("v", open, 0);
-    }
-
-    @Test
-    void aMemberThatRestartsDelaysAClaimForThirtySecondsAtMost() {
-        findExpiredRecord();
-        restarting = List.of("b");
-
-        assertThat(whyNot(0, OWN)).contains("waits for the logs of [b]");
-        assertThat(whyNot(29 * SECOND, OWN)).isNotEmpty();
-        assertThat(whyNot(30 * SECOND, OWN)).isEmpty();
-    }
-
-    @Test
-    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangs() {
-        findExpiredRecord();
         assertThat(whyNot(0, OWN)).isEmpty();
 
         survey = new Survey(List.of(), List.of("b:1"));

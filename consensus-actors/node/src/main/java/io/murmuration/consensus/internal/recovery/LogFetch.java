@@ -22,6 +22,7 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,17 @@ public final class LogFetch {
      * @param isReachable whether that log is on a node that answers, so that no claim may drop it
      */
     public record Result(FormerGroups groups, String lacking, boolean isReachable) {}
+
+    /**
+     * The members as they are now, since one may restart during a fetch.
+     *
+     * @param isHeard whether gossip shows that a node runs, and may have such logs
+     * @param restarting those that had a replica, and cannot be asked yet
+     */
+    record Members(
+            Supplier<List<DiscoveredNode>> others,
+            Predicate<DiscoveredNode> isHeard,
+            Supplier<List<String>> restarting) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFetch.class);
 
@@ -65,11 +77,17 @@ public final class LogFetch {
 
     private final Replicas replicas;
     private final Consumer<Result> then;
-    private final Predicate<DiscoveredNode> isHeard;
+    private final Members members;
+    private final long beganNanos;
     private final BooleanSupplier isNeedless;
     private final FormerGroups groups;
     private final PriorityQueue<Row> rows;
     private final List<String> awaited = new ArrayList<>();
+
+    /** The nodes that were asked, and whether gossip showed them running then. */
+    private final Map<String, Boolean> asked = new LinkedHashMap<>();
+
+    private List<String> restarting = List.of();
 
     /** The logs whose copies have failed. */
     private final List<Row> interrupted = new ArrayList<>();
@@ -85,25 +103,25 @@ public final class LogFetch {
 
     /**
      * @param groups receives the logs
-     * @param isHeard whether gossip shows that a node runs, and may have such logs
      * @param isNeedless whether to end early, as no cluster is built any more
      */
     LogFetch(
             Replicas replicas,
             FormerGroups groups,
-            Predicate<DiscoveredNode> isHeard,
+            Members members,
             BooleanSupplier isNeedless,
             Consumer<Result> then) {
         this.replicas = replicas;
-        this.isHeard = isHeard;
+        this.members = members;
+        beganNanos = replicas.nowNanos();
         this.isNeedless = isNeedless;
         this.then = then;
         this.groups = groups;
         rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
     }
 
-    void start(List<DiscoveredNode> nodes) {
-        nodes.forEach(node -> askForOffers(node, FIRST_ANSWER));
+    void start() {
+        askNewMembers();
         // The timer must not keep the copies in the heap.
         List<String> slow = awaited;
         replicas.after(NOTICED, () -> {
@@ -112,6 +130,35 @@ public final class LogFetch {
             }
         });
         copyNext();
+    }
+
+    private void askNewMembers() {
+        for (DiscoveredNode node : members.others().get()) {
+            if (asked.putIfAbsent(node.name(), members.isHeard().test(node)) == null) {
+                askForOffers(node, FIRST_ANSWER);
+            }
+        }
+    }
+
+    /** Returns whether {@link #copyNext} runs again, for a member that was not asked yet. */
+    private boolean awaitsMembers() {
+        if (groups.clusters().isEmpty() || isNeedless.getAsBoolean()) {
+            return false;
+        }
+        askNewMembers();
+        if (!awaited.isEmpty()) {
+            return true;
+        }
+        List<String> now = members.restarting().get();
+        if (now.isEmpty() || replicas.nowNanos() - beganNanos >= SILENT_NANOS) {
+            return false;
+        } else if (!now.equals(restarting)) {
+            restarting = now;
+            now.forEach(asked::remove);
+            LOG.info("the next cluster waits for the logs of members that restart: nodes={}", now);
+        }
+        replicas.after(PAUSE, this::copyNext);
+        return true;
     }
 
     private void askForOffers(DiscoveredNode node, Duration within) {
@@ -124,7 +171,9 @@ public final class LogFetch {
     private void askForOffer(DiscoveredNode node, long cluster, Duration within, long startNanos) {
         ask(node, cluster, 0, within, answer -> {
             // A node that has answered before may be restarting.
-            boolean isExpected = within.equals(ANSWER) || isHeard.test(node);
+            boolean isExpected = within.equals(ANSWER)
+                    || asked.getOrDefault(node.name(), false)
+                    || members.isHeard().test(node);
             long patienceNanos = answer != null ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
             if (answer != null && answer.length > 0) {
                 addRows(node, cluster, ByteBuffer.wrap(answer));
@@ -185,6 +234,9 @@ public final class LogFetch {
     }
 
     private void finishOrRetry() {
+        if (awaitsMembers()) {
+            return;
+        }
         List<String> failing = unreadable.values().stream().distinct().toList();
         if (!failing.isEmpty()) {
             if (retriedNanos == null) {
@@ -263,7 +315,12 @@ public final class LogFetch {
 
     /** Passes null unless the node answers. */
     private void ask(DiscoveredNode node, long index, int part, Duration within, Consumer<byte @Nullable []> next) {
-        String endpoint = node.nodeAdvertisement().endpoint();
+        String endpoint = members.others().get().stream()
+                .filter(each -> each.name().equals(node.name()))
+                .findAny()
+                .orElse(node)
+                .nodeAdvertisement()
+                .endpoint();
         replicas.ask(List.of(endpoint), id -> new Request.CopyState(id, index, part), within, replies -> {
             CoordinationException refusal = replies.failures().get(endpoint);
             if (refusal != null && refusal.reason() == Reason.CHANGE_REFUSED) {

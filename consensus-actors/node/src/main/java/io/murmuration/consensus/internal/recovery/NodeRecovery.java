@@ -9,6 +9,7 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.Part;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
@@ -47,6 +48,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +57,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,13 +135,16 @@ public final class NodeRecovery {
     private final LogOffer offer;
 
     private Participation participation = new Participation();
-    /** How many replicas the store had at its last change. Among many, a new one is a learner. */
-    private int configured;
+    /** The nodes of the store's replicas at its last change. Among many, a new one is a learner. */
+    private List<String> configuredNodes = List.of();
 
     private @Nullable MajorityWatch watch;
     private @Nullable RecoveryRun run;
     private @Nullable MembershipView view;
     private List<DiscoveredNode> nodes = List.of();
+
+    /** The members that have advertised a replica, also in an earlier process. */
+    private final Set<String> holders = new TreeSet<>();
 
     /** The cluster of this node; 0 = none at the moment. */
     private long cluster;
@@ -171,7 +178,7 @@ public final class NodeRecovery {
 
     /** Runs a {@link LogFetch} among the live members. */
     public void fetchLogs(List<Long> clusters, BooleanSupplier isNeedless, Consumer<LogFetch.Result> then) {
-        List<DiscoveredNode> others = nodes.stream()
+        Supplier<List<DiscoveredNode>> others = () -> nodes.stream()
                 .filter(each -> !each.name().equals(name())
                         && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
                         && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.ENDED)
@@ -185,14 +192,28 @@ public final class NodeRecovery {
                 && clusters.contains(Peers.clusterOf(each));
         NodeDirectory directory = node.openDirectory();
         FormerGroups groups = new FormerGroups(clusters, directory == null ? null : directory.folder());
-        new LogFetch(replicas, groups, isHeard, isNeedless, fetched -> {
+        LogFetch.Members members = new LogFetch.Members(others, isHeard, this::restarting);
+        new LogFetch(replicas, groups, members, isNeedless, fetched -> {
                     if (closed) {
                         groups.clear();
                     } else {
                         then.accept(fetched);
                     }
                 })
-                .start(others);
+                .start();
+    }
+
+    /** A person's recovery hears no news of the members, and so cannot wait for any. */
+    private List<String> restarting() {
+        return view == null || busy
+                ? List.of()
+                : view.members().stream()
+                        .filter(each -> each.isLive() && !each.name().equals(name()))
+                        .filter(each -> configuredNodes.contains(each.name()) || holders.contains(each.name()))
+                        .filter(each -> NodeAdvertisement.of(each).isEmpty()
+                                && each.endpoint(Part.ENDPOINT).isEmpty())
+                        .map(each -> each.name())
+                        .toList();
     }
 
     /** Returns whether the node must leave its directory alone, until {@link Node#startOver}. */
@@ -220,10 +241,11 @@ public final class NodeRecovery {
         if (event instanceof CoordinationEvent.Joined joined && joined.clusterId() != cluster && !closed && !busy) {
             enter(joined.clusterId());
         } else if (watch != null && event instanceof CoordinationEvent.MembersChanged members) {
-            if (members.replicas().size() <= Math.max(FEW_REPLICAS, configured)) {
+            if (members.replicas().size() <= Math.max(FEW_REPLICAS, configuredNodes.size())) {
                 watch.changed();
             }
-            configured = members.replicas().size();
+            configuredNodes =
+                    members.replicas().stream().map(each -> each.node()).toList();
         } else if (watch != null
                 && (event instanceof CoordinationEvent.QuorumLost
                         || event instanceof CoordinationEvent.QuorumRegained)) {
@@ -284,6 +306,10 @@ public final class NodeRecovery {
         Peers before = peers();
         view = now;
         nodes = discovered;
+        holders.removeIf(each -> now.member(each).isEmpty());
+        discovered.stream()
+                .filter(each -> each.nodeAdvertisement().replicaId() != 0)
+                .forEach(each -> holders.add(each.name()));
         Peers after = peers();
         if (watch != null) {
             watch.voters().seen(now);
