@@ -6,6 +6,7 @@ import io.murmuration.consensus.bootstrap.Arbitration.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +45,9 @@ public interface NodeFiles {
     /** Returns whether the files were replaced in part, which only a new process repairs. */
     boolean isHalfReplaced();
 
-    /** Returns whether logs of that cluster were set aside, and return with its next replica. */
-    default boolean hasSoundLogs(long cluster) {
-        return false;
+    /** Returns the groups whose logs were set aside, and return with a replica of a cluster. */
+    default List<String> soundLogs(long cluster) {
+        return List.of();
     }
 
     /** Returns whether an error is a lack of space or a failed read, which may end. */

@@ -469,6 +469,11 @@ public final class NodeLife {
      */
     public void end(LongConsumer progress, Runnable hangUp, Runnable then) {
         Outcome outcome = handover == null ? Outcome.STAYS : handover.end();
+        if (stay != null && !stay.logsAside().isEmpty()) {
+            process.log(
+                    Level.ERROR,
+                    "groups may end with the files of this node, so start it again: groups=" + stay.logsAside());
+        }
         Runnable close = () -> retire(() -> {
             closeArbiter();
             hangUp.run();

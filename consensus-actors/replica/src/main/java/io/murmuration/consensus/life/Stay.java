@@ -51,7 +51,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
     private @Nullable SpareCore spare;
 
     /** Only a node with a replica hands such logs over. */
-    private boolean hasSoundLogs;
+    private List<String> soundLogs = List.of();
 
     private String notPrepared = "";
 
@@ -158,7 +158,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
             } else if (life.isCurrent(this)) {
                 cluster = entered;
                 if (life.isTransient() && spare == null) {
-                    hasSoundLogs = replica == 0 && files.hasSoundLogs(entered);
+                    soundLogs = replica == 0 ? files.soundLogs(entered) : List.of();
                     spare = new SpareCore(this, entered, life.settings.goal().voters());
                     spare.start(replicas.isRestarted());
                 }
@@ -257,7 +257,12 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
 
     @Override
     public boolean wantsReplica() {
-        return replicas.isWanted() || (hasSoundLogs && !replicas.hasBegun());
+        return replicas.isWanted() || !logsAside().isEmpty();
+    }
+
+    /** Returns the groups whose sound logs still wait for a replica of the store. */
+    List<String> logsAside() {
+        return replicas.hasBegun() ? List.of() : soundLogs;
     }
 
     @Override

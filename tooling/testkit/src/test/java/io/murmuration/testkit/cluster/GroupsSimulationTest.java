@@ -178,6 +178,18 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims(), false, Run::restartSlowly);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimAlsoWaitsForOneThatCrashesAsItIsAsked(long seed) {
+        play(seed, withQuickClaims(), false, Run::restartInFetch);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aGroupAnswersWhicheverInstanceRunsIt(long seed) {
+        play(seed, withQuickClaims() + "\nautopilot.voters = 1", false, Run::runAnywhere);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -382,14 +394,60 @@ class GroupsSimulationTest {
             run(spare);
             write(spare);
             platform.crash(List.of(spare));
+            platform.crash(lost);
+            if (random.nextBoolean()) {
+                note("restart", List.of(survivor));
+                platform.crash(List.of(survivor));
+                platform.restart(survivor);
+            }
+            Instance claimant = platform.running.get(0);
             platform.startsConsensus = false;
             Instance slow = platform.restart(spare);
-            platform.await(slow.joined);
-            platform.crash(lost);
             platform.pass(Duration.ofSeconds(35 + random.nextInt(15)));
             slow.coordination.start();
+            run(claimant);
+            platform.await("the group answers", () -> reads(claimant));
+        }
+
+        void restartInFetch() {
+            List<Instance> lost = threeVoters();
+            Instance survivor = lost.remove(random.nextInt(3));
+            Instance spare = platform.start(1).get(0);
+            run(spare);
+            write(spare);
+            platform.crash(lost);
+            platform.awaitExactly(() -> survivor.waiting.contains("this node founds a cluster"));
+            platform.crash(List.of(spare));
+            platform.pass(Duration.ofSeconds(10 + random.nextInt(15)));
+            platform.restart(spare);
             run(survivor);
             platform.await("the group answers", () -> reads(survivor));
+        }
+
+        /** Three of the instances have a replica of the store. */
+        void runAnywhere() {
+            platform.start(1);
+            platform.start(4);
+            for (int release = 0; release < 3; release++) {
+                platform.pass(UNTIL_GIVEN);
+                List<Instance> holders = platform.holders();
+                assertThat(holders).hasSize(3);
+                boolean isHolder = random.nextInt(3) == 0;
+                Instance only = platform.running.stream()
+                        .filter(each -> holders.contains(each) == isHolder)
+                        .findFirst()
+                        .orElseThrow();
+                run(only);
+                platform.await("the group answers", () -> reads(only));
+                for (int second = 0; second < 30; second++) {
+                    assertThat(reads(only)).as("it goes on answering").isTrue();
+                    platform.pass(Duration.ofSeconds(1));
+                }
+                write(only);
+                stop(List.of(only));
+                platform.start(1);
+            }
+            assertThat(acknowledged).isEqualTo(3);
         }
 
         void loseWinner() {

@@ -54,8 +54,7 @@ record ActorReplicas(
         } catch (DamagedLogException damaged) {
             return String.valueOf(damaged.getMessage());
         }
-        node.pendingGroups.forEach(hosts.groups::run);
-        node.pendingGroups.clear();
+        node.pendingGroups.takeAll().forEach(hosts.groups::run);
         return "";
     }
 
@@ -134,7 +133,7 @@ record ActorReplicas(
     /** A node with a port for clients of ZooKeeper always has a replica. */
     @Override
     public boolean isWanted() {
-        return hosts.tree().isWanted();
+        return hosts.tree().isWanted() || node.pendingGroups.needsReplica() || hosts.groups.needsThisNode();
     }
 
     @Override
@@ -224,7 +223,7 @@ record ActorReplicas(
 
     @Override
     public void abandon(Runnable then) {
-        node.pendingGroups.addAll(hosts.groups.wanted());
+        hosts.groups.wanted().forEach(node.pendingGroups::add);
         hosts.abandon(() -> {
             gone.run();
             then.run();

@@ -146,6 +146,14 @@ final class ApplicationGroups {
                 .orElse(0);
     }
 
+    /** Returns whether a group that it runs is not known to do without this node. */
+    boolean needsThisNode() {
+        return wanted.keySet().stream().anyMatch(name -> {
+            HostedReplica each = host.hosted(name);
+            return each == null || !each.hearsLeader() || each.configuration.isVoter(each.replica);
+        });
+    }
+
     boolean isBusy() {
         return !busy.isEmpty();
     }

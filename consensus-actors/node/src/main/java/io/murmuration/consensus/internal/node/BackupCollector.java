@@ -172,13 +172,7 @@ public final class BackupCollector {
             List<String> founded = GroupLogs.foundedIn(store);
             Map<String, Parking> parked = new TreeMap<>();
             founded.forEach(group -> parked.put(group, ParkedGroup.in(store, group, cluster)));
-            Map<String, State> given = new TreeMap<>();
-            parked.forEach((group, parking) -> {
-                if (parking.parts() > 0) {
-                    given.put(group, bestLog(new ParkedGroup(group, 0, parking), store));
-                }
-            });
-            return new Known(frozen, founded, parked, given);
+            return new Known(frozen, founded, parked, givenLogs(store, cluster));
         }
 
         private static State bestLog(ParkedGroup group, Store store) {
@@ -212,6 +206,18 @@ public final class BackupCollector {
                     .filter(own -> own.group().equals(group) && parking.lacks(own.log()))
                     .anyMatch(own -> parking.with(own.log(), 1).isParked());
         }
+    }
+
+    /** Returns the best log of each group that nodes have given to the store. */
+    static Map<String, State> givenLogs(Store store, long cluster) {
+        Map<String, State> given = new TreeMap<>();
+        for (String group : GroupLogs.foundedIn(store)) {
+            Parking parking = ParkedGroup.in(store, group, cluster);
+            if (parking.parts() > 0) {
+                given.put(group, Known.bestLog(new ParkedGroup(group, 0, parking), store));
+            }
+        }
+        return given;
     }
 
     private static Instant timeOf(ReplicaHostCommand.Freeze freeze, HostedReplica store) {

@@ -50,7 +50,6 @@ import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -158,8 +157,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     final NodeRecovery recovery;
     final NodeNews news;
 
-    /** The groups of applications that wait for a replica of the store. */
-    final List<Replicated<?, ?>> pendingGroups = new ArrayList<>();
+    final PendingGroups pendingGroups = new PendingGroups(this);
 
     private final TimerScheduler<Command> timers;
     private final ObservedMembers observed;
@@ -294,7 +292,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         }
     }
 
-    private @Nullable ReplicaHost hosts() {
+    @Nullable
+    ReplicaHost hosts() {
         return voter == null ? null : voter.hosts();
     }
 
@@ -556,11 +555,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             hosts.groups.run(host.replicated());
         } else if (settings.role() == CoordinationSettings.Role.VOTER) {
             pendingGroups.add(host.replicated());
-            if (news.joined() != null) {
-                LOG.info(
-                        "a group runs here only once this node has a replica of the store: group={}",
-                        host.replicated().name());
-            }
         }
         return this;
     }

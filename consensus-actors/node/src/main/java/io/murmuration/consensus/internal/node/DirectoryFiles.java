@@ -12,6 +12,7 @@ import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -50,8 +51,8 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
     }
 
     @Override
-    public boolean hasSoundLogs(long cluster) {
-        return !storage.logs().soundLogs(cluster).isEmpty();
+    public List<String> soundLogs(long cluster) {
+        return storage.logs().soundLogs(cluster);
     }
 
     @Override

@@ -367,6 +367,10 @@ final class TransientStorage {
         try {
             new FormerLogs(logs(), cluster).offerTo(groups, any -> false);
             groups.removeIf(each -> GroupLogs.isReplaced(each, store, cluster));
+            for (GroupLogs.State given :
+                    BackupCollector.givenLogs(store, cluster).values()) {
+                groups.offer(Objects.requireNonNull(given.frozen()), cluster, 0, "the store");
+            }
             while (!groups.all().isEmpty()) {
                 if (saveForNext(groups.addTo(new Backup(head.get(), List.of(state.with(parts)))))) {
                     return true;

@@ -25,6 +25,7 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Iterator;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of an application's group may be larger than the heap. */
+@Tag("slow")
 class LargeLogsTest {
 
     private static final int MEGABYTES = 100;
@@ -68,7 +70,8 @@ class LargeLogsTest {
     static final class Copy {
         private Copy() {}
 
-        public static void main(String[] arguments) {
+        public static void main(String[] arguments) throws IOException {
+            Path result = Path.of(arguments[0], "result");
             Spool parts = Spool.of(GroupReplica.initialSnapshot(List.of(SELF)), Path.of(arguments[0]));
             // The section of the state machine: each part has its length, and a 0 ends it.
             for (int part = 0; part < Integer.parseInt(arguments[1]); part++) {
@@ -78,14 +81,14 @@ class LargeLogsTest {
             try (NodeDirectory directory = NodeDirectory.open(Path.of(arguments[0], "node"))) {
                 new GroupLogs(directory, LogSettings.DEFAULT)
                         .copy("memo", new Parking.Log(2, 2, 9, List.of()), parts, 7, SELF);
-                System.out.println("copied " + directory.copies());
+                Files.writeString(result, "copied " + directory.copies());
             } catch (IllegalStateException refused) {
-                System.out.println(refused.getMessage());
+                Files.writeString(result, refused.getMessage());
             }
         }
     }
 
-    private String runInSmallHeap(Class<?> program, String argument) throws IOException, InterruptedException {
+    private void runInSmallHeap(Class<?> program, String argument) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
@@ -99,15 +102,18 @@ class LargeLogsTest {
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
-        return output;
+    }
+
+    private String copy(int megabytes) throws IOException, InterruptedException {
+        runInSmallHeap(Copy.class, String.valueOf(megabytes));
+        return Files.readString(folder.resolve("result"));
     }
 
     @Test
-    @Tag("slow")
     void aNodeCopiesOnlyAStateThatItsHeapCanRun() throws IOException, InterruptedException {
-        assertThat(runInSmallHeap(Copy.class, "" + MEGABYTES)).contains("its state needs a heap of");
-        assertThat(runInSmallHeap(Copy.class, "18")).contains("its state needs a heap of");
-        assertThat(runInSmallHeap(Copy.class, "4")).contains("copied [memo]");
+        assertThat(copy(MEGABYTES)).contains("its state needs a heap of");
+        assertThat(copy(18)).contains("its state needs a heap of");
+        assertThat(copy(4)).contains("copied [memo]");
     }
 
     private static Entry entry(int number) {
@@ -119,7 +125,6 @@ class LargeLogsTest {
     }
 
     @Test
-    @Tag("slow")
     void aLogThatIsLargerThanTheHeapIsRecoveredAndBackedUpAndInherited(@TempDir Path backups)
             throws IOException, InterruptedException {
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
