@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param self the name of that node
  * @param instances ordered by name, including those that are dead or have left
  * @param clients the addresses of the live members with {@code role = client}
+ * @param undeclared the live members that have not said what part they take, as during a start
  */
-public record Fleet(String self, List<Instance> instances, List<Address> clients) {
+public record Fleet(String self, List<Instance> instances, List<Address> clients, List<Member> undeclared) {
 
     /** The tag of a member that names its failure zone: a rack, a data centre, a cloud zone. */
     public static final String ZONE_TAG = "zone";
@@ -61,6 +62,11 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
     public Fleet {
         instances = List.copyOf(instances);
         clients = List.copyOf(clients);
+        undeclared = List.copyOf(undeclared);
+    }
+
+    public Fleet(String self, List<Instance> instances, List<Address> clients) {
+        this(self, instances, clients, List.of());
     }
 
     /** Creates a fleet without clients. */
@@ -76,6 +82,7 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
     public Fleet next(MembershipView view) {
         List<Instance> next = new ArrayList<>(instances.size() + 1);
         List<Address> ofClients = new ArrayList<>();
+        List<Member> unknown = new ArrayList<>();
         int at = 0;
         for (Member member : view.members()) {
             while (at < instances.size() && instances.get(at).name().compareTo(member.name()) < 0) {
@@ -86,10 +93,15 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
             } else if (member.isLive() && Part.CLIENT.isOf(member)) {
                 ofClients.add(member.address());
             } else {
-                NodeAdvertisement.of(member).ifPresent(said -> next.add(new Instance(member, said)));
+                NodeAdvertisement said = NodeAdvertisement.of(member).orElse(null);
+                if (said != null) {
+                    next.add(new Instance(member, said));
+                } else if (member.isLive() && member.endpoint(Part.ENDPOINT).isEmpty()) {
+                    unknown.add(member);
+                }
             }
         }
-        return new Fleet(view.self(), next, ofClients);
+        return new Fleet(view.self(), next, ofClients, unknown);
     }
 
     public static String zoneOf(Member member) {

@@ -9,6 +9,7 @@ import io.murmuration.consensus.bootstrap.Fleet.Instance;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +33,12 @@ final class Grounds {
     private boolean hold;
     private long holdNanos;
 
+    /** Since when only voters that restart hold the claim up; null before that. */
+    private @Nullable Long restartNanos;
+
+    /** When one was last seen; null if none was. */
+    private @Nullable Long undeclaredNanos;
+
     /** A replica that builds the next cluster no longer answers, so this never falls. */
     private long replicasAhead;
 
@@ -53,8 +60,12 @@ final class Grounds {
             version = calls.version();
             hold = false;
             replicasAhead = 0;
+            restartNanos = null;
         }
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen) + (hasFailedNode(seen) ? 1 : 0));
+        if (hasRestartingVoter(seen)) {
+            undeclaredNanos = now;
+        }
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
@@ -71,13 +82,37 @@ final class Grounds {
         long turn = replicasAhead * REPLICA_TURN_NANOS + before.size() * TURN_NANOS;
         if (now - holdNanos >= turn + (calls.record() == null ? settings.settleNanos() : 0)) {
             passedOver = silent(seen, seeds);
-            return "";
+            return whyRestarting(now);
         } else if (replicasAhead > 0) {
             return "this node waits for a more advanced replica to continue the store";
         }
         return before.isEmpty()
                 ? "this node prepares to found a cluster"
                 : "this node lets " + before.get(0) + ", the node with the lowest name, found the cluster";
+    }
+
+    /** A voter that restarts may bring the majority back. Its replica needs a moment to answer. */
+    private String whyRestarting(long now) {
+        if (undeclaredNanos == null || now - undeclaredNanos >= 2 * TURN_NANOS) {
+            return "";
+        }
+        restartNanos = Objects.requireNonNullElse(restartNanos, now);
+        return now - restartNanos < REPLICA_TURN_NANOS ? "this node waits for a voter that restarts" : "";
+    }
+
+    private boolean hasRestartingVoter(Situation seen) {
+        ClusterRecord record = calls.record();
+        if (record == null || record.state == State.CLOSED) {
+            return false;
+        }
+        List<String> voters = seen.survey().bestInformed().stream()
+                .flatMap(status -> Survey.votersOf(status).stream())
+                .map(each -> each.node())
+                .toList();
+        return seen.fleet().undeclared().stream()
+                .filter(each -> !each.name().equals(seen.fleet().self()))
+                .anyMatch(each ->
+                        voters.contains(each.name()) || record.voters.stream().anyMatch(each.address()::isSameAs));
     }
 
     private String whyNone(Situation seen, @Nullable List<Address> seeds) {

@@ -22,12 +22,14 @@ import org.junit.jupiter.api.Test;
 class GroundsTest {
 
     private static final Address OWN = new Address("127.0.0.1", 7100);
+    private static final Address VOTER = new Address("127.0.0.2", 7100);
 
     private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
     private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
     private final Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
     private Survey survey = new Survey(List.of());
+    private List<Member> restarting = List.of();
 
     private String whyNot(long now, Address... seeds) {
         Attributes attributes = new Attributes(1, OWN, Map.of(), Tags.none(), 1, 1);
@@ -35,7 +37,7 @@ class GroundsTest {
         NodeAdvertisement said = new NodeAdvertisement(
                         "a:1", 0, 0, true, 1, NodeAdvertisement.State.EMPTY, FeatureLevel.NEWEST)
                 .as(NodeAdvertisement.Kind.TRANSIENT);
-        Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)));
+        Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)), List.of(), restarting);
         return grounds.whyNot(new Situation(0, List.of(), fleet, survey), List.of(seeds), false, now);
     }
 
@@ -54,14 +56,30 @@ class GroundsTest {
         assertThat(whyNot(2_200 * MILLI, OWN)).isEmpty();
     }
 
-    @Test
-    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangs() {
+    private void findExpiredRecord() {
         ClusterRecord open = ClusterRecord.after(null, 5, 1);
         open.state = ClusterRecord.State.OPEN;
         open.leaseMillis = 6_000;
         open.waitMillis = 0;
+        open.voters.add(VOTER);
         calls.read(0);
         calls.found("v", open, 0);
+    }
+
+    @Test
+    void aVoterThatRestartsDelaysAClaimForThirtySecondsAtMost() {
+        findExpiredRecord();
+        restarting = List.of(new Member(
+                new NodeId("b", 1), 0, MemberState.ALIVE, new Attributes(1, VOTER, Map.of(), Tags.none(), 1, 1)));
+
+        assertThat(whyNot(0, OWN)).contains("waits for a voter that restarts");
+        assertThat(whyNot(29 * SECOND, OWN)).isNotEmpty();
+        assertThat(whyNot(30 * SECOND, OWN)).isEmpty();
+    }
+
+    @Test
+    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangs() {
+        findExpiredRecord();
         assertThat(whyNot(0, OWN)).isEmpty();
 
         survey = new Survey(List.of(), List.of("b:1"));

@@ -190,6 +190,18 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims() + "\nautopilot.voters = 1", false, Run::runAnywhere);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aVoterThatRestartsBringsTheMajorityBack(long seed) {
+        play(seed, withQuickClaims(), false, Run::restartVoterSlowly);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aGroupThatOnlyClientsRunGetsItsVoters(long seed) {
+        play(seed, withQuickClaims(), false, Run::loseCanaries);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
@@ -407,6 +419,45 @@ class GroupsSimulationTest {
             slow.coordination.start();
             run(claimant);
             platform.await("the group answers", () -> reads(claimant));
+        }
+
+        void restartVoterSlowly() {
+            List<Instance> lost = threeVoters();
+            Instance lagging = lost.remove(random.nextInt(3));
+            platform.pass(UNTIL_GIVEN);
+            platform.crash(List.of(lagging));
+            platform.await(lost.get(0).coordination.kv().put("kept", "1"));
+            platform.crash(lost);
+            Instance survivor = platform.restart(lagging);
+            platform.startsConsensus = false;
+            Instance slow = platform.restart(lost.get(random.nextInt(2)));
+            platform.pass(Duration.ofSeconds(35 + random.nextInt(10)));
+            slow.coordination.start();
+            settle();
+            assertThat(platform.await(survivor.coordination.kv().get("kept"))).isPresent();
+        }
+
+        /** Only the instances of a new release run the group, and they begin as clients. */
+        void loseCanaries() {
+            threeVoters();
+            platform.start(2);
+            platform.pass(UNTIL_GIVEN);
+            List<Instance> canaries = new ArrayList<>(platform.start(4));
+            run(canaries.get(0));
+            platform.pass(UNTIL_GIVEN);
+            canaries.forEach(this::run);
+            for (int loss = 0; loss < 2; loss++) {
+                platform.pass(UNTIL_GIVEN.multipliedBy(2));
+                write(canaries.get(0));
+                Instance lost = platform.holders().stream()
+                        .filter(canaries::contains)
+                        .findFirst()
+                        .orElseThrow();
+                canaries.remove(lost);
+                platform.crash(List.of(lost));
+                platform.await("the group answers", () -> reads(canaries.get(0)));
+            }
+            assertThat(acknowledged).isEqualTo(2);
         }
 
         void restartInFetch() {

@@ -133,7 +133,9 @@ record ActorReplicas(
     /** A node with a port for clients of ZooKeeper always has a replica. */
     @Override
     public boolean isWanted() {
-        return hosts.tree().isWanted() || node.pendingGroups.needsReplica() || hosts.groups.needsThisNode();
+        return hosts.tree().isWanted()
+                || node.pendingGroups.needsReplica()
+                || hosts.groups.needsThisNode(node.settings.goal().voters());
     }
 
     @Override

@@ -147,10 +147,13 @@ final class ApplicationGroups {
     }
 
     /** Returns whether a group that it runs is not known to do without this node. */
-    boolean needsThisNode() {
+    boolean needsThisNode(int voters) {
         return wanted.keySet().stream().anyMatch(name -> {
             HostedReplica each = host.hosted(name);
-            return each == null || !each.hearsLeader() || each.configuration.isVoter(each.replica);
+            return each == null
+                    || !each.hearsLeader()
+                    || each.configuration.isVoter(each.replica)
+                    || each.addresses.size() <= voters;
         });
     }
 

@@ -359,7 +359,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         return Objects.requireNonNull(view);
     }
 
-    Fleet fleet() {
+    @Override
+    public Fleet fleet() {
         fleet = fleet.next(view());
         return fleet;
     }

@@ -1,9 +1,12 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Replicated;
+import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.membership.member.Member;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The groups of applications that wait for a replica of the store. A transient node takes one for
- * a group that no other node runs, as when a release brings a new group. Only the node's actor uses
+ * a group that too few others run, as when a release brings a new group. Only the node's actor uses
  * it.
  */
 final class PendingGroups {
@@ -31,7 +34,7 @@ final class PendingGroups {
     private final CoordinationActor node;
     private final Map<String, Replicated<?, ?>> groups = new LinkedHashMap<>();
 
-    /** Those that ran nowhere at the last look. A node with a replica has until the next. */
+    /** Those that lacked a replica at the last look. A node with a replica has until the next. */
     private final Set<String> vacant = new TreeSet<>();
 
     private boolean isLookDue;
@@ -79,10 +82,28 @@ final class PendingGroups {
             founded.thenCompose(names -> names.contains(name)
                             ? ParkedGroup.read(kv, name, joined.clusterId()).thenApply(PendingGroups::isVacant)
                             : CompletableFuture.completedStage(true))
+                    .thenComposeAsync(
+                            isVacant -> isVacant ? CompletableFuture.completedStage(true) : lacksVoters(hosts, name),
+                            node)
                     .thenAcceptAsync(isVacant -> found(name, isVacant), node);
         }
         long spread = 1 + MILLIS_PER_MEMBER * node.view().byName().size();
         lookAfter(PAUSE.plusMillis(Math.floorMod(node.runtime.seeds().getAsLong(), spread)));
+    }
+
+    private CompletionStage<Boolean> lacksVoters(ReplicaHost hosts, String name) {
+        return new GroupAdmin(hosts.calls(name))
+                .status(GroupCalls.LEADER)
+                .thenApplyAsync(
+                        status -> status.replicas().stream()
+                                        .filter(each -> isLive(each.address().node()))
+                                        .count()
+                                < node.settings.goal().voters(),
+                        node);
+    }
+
+    private boolean isLive(String member) {
+        return node.view().member(member).filter(Member::isLive).isPresent();
     }
 
     private static boolean isVacant(ParkedGroup group) {
@@ -94,7 +115,7 @@ final class PendingGroups {
         if (!isVacant || !groups.containsKey(name)) {
             vacant.remove(name);
         } else if (!vacant.add(name) && !needsReplica) {
-            LOG.info("this node needs a replica of the store, as no node with one runs its group: group={}", name);
+            LOG.info("this node needs a replica of the store, as too few nodes with one run its group: group={}", name);
             needsReplica = true;
             node.changed();
         }

@@ -8,8 +8,8 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
-import io.murmuration.consensus.bootstrap.Part;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
@@ -98,6 +98,9 @@ public final class NodeRecovery {
 
         void resumeGroups();
 
+        /** Returns the members as they are now, also while the recovery has the directory. */
+        Fleet fleet();
+
         /**
          * Leaves the cluster without a word, and calls {@code then} when all logs are closed. If
          * that throws, the node takes no more part in consensus.
@@ -178,7 +181,9 @@ public final class NodeRecovery {
 
     /** Runs a {@link LogFetch} among the live members. */
     public void fetchLogs(List<Long> clusters, BooleanSupplier isNeedless, Consumer<LogFetch.Result> then) {
-        Supplier<List<DiscoveredNode>> others = () -> nodes.stream()
+        Supplier<List<DiscoveredNode>> others = () -> node.fleet().instances().stream()
+                .filter(each -> each.member().isLive())
+                .map(each -> new DiscoveredNode(each.name(), each.advertisement()))
                 .filter(each -> !each.name().equals(name())
                         && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
                         && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.ENDED)
@@ -203,17 +208,11 @@ public final class NodeRecovery {
                 .start();
     }
 
-    /** A person's recovery hears no news of the members, and so cannot wait for any. */
     private List<String> restarting() {
-        return view == null || busy
-                ? List.of()
-                : view.members().stream()
-                        .filter(each -> each.isLive() && !each.name().equals(name()))
-                        .filter(each -> configuredNodes.contains(each.name()) || holders.contains(each.name()))
-                        .filter(each -> NodeAdvertisement.of(each).isEmpty()
-                                && each.endpoint(Part.ENDPOINT).isEmpty())
-                        .map(each -> each.name())
-                        .toList();
+        return node.fleet().undeclared().stream()
+                .map(each -> each.name())
+                .filter(each -> !each.equals(name()) && (configuredNodes.contains(each) || holders.contains(each)))
+                .toList();
     }
 
     /** Returns whether the node must leave its directory alone, until {@link Node#startOver}. */
