@@ -92,6 +92,26 @@ class RecoveredGroupsTest {
     }
 
     @Test
+    void aRecoveryByAPersonWaitsForAMemberThatRestarts() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            write(platform, spare, "kept");
+            platform.crash(List.of(voters.get(0), voters.get(1), spare));
+            platform.startsConsensus = false;
+            Instance slow = platform.restart(spare);
+            platform.pass(RECOVERY);
+
+            var recovered = voters.get(2).coordination.recovery().recover();
+            platform.pass(Duration.ofSeconds(10));
+            slow.coordination.start();
+            platform.await(recovered);
+
+            assertThat(read(platform, voters.get(2))).isEqualTo("kept");
+        }
+    }
+
+    @Test
     void aClaimantWithoutRoomLeavesItsStoreToAReplicaThatHasLess() {
         try (Platform platform = withLease()) {
             List<Instance> voters = threeVoters(platform);

@@ -23,6 +23,7 @@ import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -362,7 +363,12 @@ final class Node extends Host implements NodeProcess {
 
     @Override
     public void failed(String why) {
-        world.broke(new Violation(Invariant.SOUND, this + " fails: " + why));
+        // The node also catches what a judge throws.
+        Invariant broken = Arrays.stream(Invariant.values())
+                .filter(each -> why.contains(each.rule()))
+                .findAny()
+                .orElse(Invariant.SOUND);
+        world.broke(new Violation(broken, this + " fails: " + why));
     }
 
     @Override

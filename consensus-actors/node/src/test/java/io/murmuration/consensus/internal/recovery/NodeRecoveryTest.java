@@ -8,6 +8,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
@@ -146,6 +147,11 @@ class NodeRecoveryTest {
 
     /** A node that only answers. */
     private final class Answering implements NodeRecovery.Node, Transport {
+
+        @Override
+        public Fleet fleet() {
+            return new Fleet("", List.of());
+        }
 
         @Override
         public List<String> addresses() {
