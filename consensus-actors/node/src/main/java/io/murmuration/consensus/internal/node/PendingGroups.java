@@ -5,8 +5,9 @@ import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.autopilot.GroupCalls;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.group.Parking;
-import io.murmuration.membership.member.Member;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,14 +97,15 @@ final class PendingGroups {
                 .status(GroupCalls.LEADER)
                 .thenApplyAsync(
                         status -> status.replicas().stream()
-                                        .filter(each -> isLive(each.address().node()))
+                                        .filter(each -> stays(each.address().node()))
                                         .count()
                                 < node.settings.goal().voters(),
                         node);
     }
 
-    private boolean isLive(String member) {
-        return node.view().member(member).filter(Member::isLive).isPresent();
+    private boolean stays(String member) {
+        Fleet.Instance instance = node.fleet().named(member);
+        return instance != null && instance.member().isLive() && instance.stage() == NodeAdvertisement.Stage.STAYING;
     }
 
     private static boolean isVacant(ParkedGroup group) {

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -134,7 +135,10 @@ public final class LogFetch {
 
     private void askNewMembers() {
         for (DiscoveredNode node : members.others().get()) {
-            if (asked.putIfAbsent(node.name(), members.isHeard().test(node)) == null) {
+            boolean isHeard = members.isHeard().test(node);
+            Boolean wasHeard = asked.get(node.name());
+            if (wasHeard == null || (isHeard && !wasHeard)) {
+                asked.put(node.name(), isHeard);
                 askForOffers(node, FIRST_ANSWER);
             }
         }
@@ -315,19 +319,25 @@ public final class LogFetch {
 
     /** Passes null unless the node answers. */
     private void ask(DiscoveredNode node, long index, int part, Duration within, Consumer<byte @Nullable []> next) {
-        String endpoint = members.others().get().stream()
+        Optional<DiscoveredNode> present = members.others().get().stream()
                 .filter(each -> each.name().equals(node.name()))
-                .findAny()
-                .orElse(node)
-                .nodeAdvertisement()
-                .endpoint();
+                .findAny();
+        Consumer<byte @Nullable []> answered = body -> {
+            obstacle = isNeedless.getAsBoolean() ? "the logs are no longer needed" : obstacle;
+            next.accept(body);
+        };
+        if (present.isEmpty() && part == 0) {
+            // Another node may have its address by now, and an offer does not name its node.
+            replicas.after(PAUSE, () -> answered.accept(null));
+            return;
+        }
+        String endpoint = present.orElse(node).nodeAdvertisement().endpoint();
         replicas.ask(List.of(endpoint), id -> new Request.CopyState(id, index, part), within, replies -> {
             CoordinationException refusal = replies.failures().get(endpoint);
             if (refusal != null && refusal.reason() == Reason.CHANGE_REFUSED) {
                 obstacle = node.name() + " cannot read the logs of its groups (" + refusal.getMessage() + ")";
             }
-            obstacle = isNeedless.getAsBoolean() ? "the logs are no longer needed" : obstacle;
-            next.accept(replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null);
+            answered.accept(replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null);
         });
     }
 }

@@ -190,8 +190,8 @@ public final class NodeRecovery {
                 .toList();
         Predicate<DiscoveredNode> isHeard = each -> view != null
                 && !view.isolated()
-                && view.member(each.name())
-                        .filter(member -> member.state() == MemberState.ALIVE)
+                && Optional.ofNullable(node.fleet().named(each.name()))
+                        .filter(now -> now.member().state() == MemberState.ALIVE)
                         .isPresent()
                 && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.OUT
                 && clusters.contains(Peers.clusterOf(each));
