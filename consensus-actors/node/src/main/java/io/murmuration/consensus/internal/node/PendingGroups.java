@@ -38,6 +38,7 @@ final class PendingGroups {
     /** Those that lacked a replica at the last look. A node with a replica has until the next. */
     private final Set<String> vacant = new TreeSet<>();
 
+    private final Set<String> leaderless = new TreeSet<>();
     private boolean isLookDue;
     private boolean needsReplica;
 
@@ -95,12 +96,21 @@ final class PendingGroups {
     private CompletionStage<Boolean> lacksVoters(ReplicaHost hosts, String name) {
         return new GroupAdmin(hosts.calls(name))
                 .status(GroupCalls.LEADER)
+                .whenCompleteAsync((status, failure) -> report(name, failure == null), node)
                 .thenApplyAsync(
                         status -> status.replicas().stream()
                                         .filter(each -> stays(each.address().node()))
                                         .count()
                                 < node.settings.goal().voters(),
                         node);
+    }
+
+    private void report(String name, boolean isLed) {
+        if (isLed) {
+            leaderless.remove(name);
+        } else if (leaderless.add(name)) {
+            LOG.warn("a group has no leader: group={} advice=\"if this lasts, start the nodes with its logs\"", name);
+        }
     }
 
     private boolean stays(String member) {
