@@ -167,6 +167,15 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
         return instances.stream().anyMatch(each -> each.member().isLive() && each.stage() == Stage.LEAVING);
     }
 
+    /** Returns the endpoints of the other live members that stop, and are out of the store. */
+    public List<String> endpointsOut() {
+        return instances.stream()
+                .filter(each -> each.member().isLive() && each.stage() == Stage.OUT)
+                .filter(each -> !each.name().equals(self))
+                .map(each -> each.advertisement().endpoint())
+                .toList();
+    }
+
     /** Returns whether a member of that cluster has said that it is over. */
     public boolean hasEnded(long cluster) {
         return instances.stream()

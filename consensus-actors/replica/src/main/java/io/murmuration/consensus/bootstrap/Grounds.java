@@ -11,6 +11,8 @@ import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -143,11 +145,24 @@ final class Grounds {
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
                     + " voters have";
         }
-        if (seen.lastIndex() == 0 && !seen.survey().hanging().isEmpty()) {
-            return "this node has less of the store than the replica at "
-                    + seen.survey().hanging().get(0) + ", whose disk hangs: repair that, or stop that node";
+        Address other = mayReturnWithLogs(record, seen, seeds);
+        if (other != null && calls.unchangedNanos() < settings.returnNanos()) {
+            return "the store has lost its majority, and waits for the instance at " + other + " for "
+                    + settings.returnNanos() / SECOND + " s, as it may have logs";
         }
-        return seen.lastIndex() > 0 ? "" : whyTooFew(seen);
+        return seen.lastIndex() > 0 ? "" : whyNotFromBackup(seen);
+    }
+
+    /** A claim asks only live members, which then save a replica whose disk hangs. */
+    private String whyNotFromBackup(Situation seen) {
+        return seen.survey().hanging().stream()
+                .filter(endpoint -> seen.fleet().instances().stream()
+                        .noneMatch(each -> each.member().isLive()
+                                && each.advertisement().endpoint().equals(endpoint)))
+                .findFirst()
+                .map(endpoint -> "this node may have less of the store than the replica at " + endpoint
+                        + ", whose disk hangs, and which gossip does not reach: repair either, or stop that node")
+                .orElseGet(() -> whyTooFew(seen));
     }
 
     private String whyNotHeard(Situation seen, @Nullable List<Address> seeds) {
@@ -233,6 +248,34 @@ final class Grounds {
                 .filter(voter -> seen.fleet().listed(List.of(voter)).stream().noneMatch(each -> answers(each, seen)))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * Returns a listed address whose instance is silent. As a learner, it may have more of the store
+     * than this node, or the only log of an application's group.
+     */
+    private static @Nullable Address mayReturnWithLogs(
+            ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
+        return Objects.requireNonNullElse(seeds, List.<Address>of()).stream()
+                .filter(seed -> mayHaveLogs(seed, record.cluster, seen.fleet()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean mayHaveLogs(Address seed, long cluster, Fleet fleet) {
+        List<Instance> there = fleet.instances().stream()
+                .filter(each -> seed.isSameAs(each.member().address()))
+                .toList();
+        if (there.isEmpty()) {
+            // A process that has just started has not heard of the dead members.
+            return Stream.concat(
+                            fleet.clients().stream(),
+                            fleet.undeclared().stream().map(Member::address))
+                    .noneMatch(seed::isSameAs);
+        }
+        // A single survivor only suspects the others.
+        return there.stream().noneMatch(each -> each.member().state() == MemberState.ALIVE)
+                && there.stream().anyMatch(each -> each.member().state() != MemberState.LEFT && each.holds(cluster));
     }
 
     /** A node that is cut off goes on taking the others for live members. */

@@ -825,16 +825,26 @@ public final class GroupReplica {
     }
 
     /**
-     * Closes a replica of the store that was not relieved, and returns its state with the entries
-     * that it has not applied. A leader may have committed them on the word of this replica.
+     * Closes a replica of the store that was not relieved, and returns all that it has.
      *
      * @throws IllegalStateException if there is no complete state at the moment
      */
     public FrozenGroup abandon() {
+        FrozenGroup all = freezeWithEntries();
+        close("its node stops");
+        return all;
+    }
+
+    /**
+     * Returns the state of the store with the entries that this replica has not applied. A leader
+     * may have committed them on its word.
+     *
+     * @throws IllegalStateException if there is no complete state at the moment
+     */
+    public FrozenGroup freezeWithEntries() {
         FrozenGroup applied = freeze();
         // Founders of an older release would leave the entries out, and so get another state.
         boolean takesEntries = failure == null && state.level() >= FeatureLevel.ARBITER;
-        close("its node stops");
         try {
             return takesEntries ? GroupImage.withEntries(applied, log) : applied;
         } catch (RuntimeException unreadable) {

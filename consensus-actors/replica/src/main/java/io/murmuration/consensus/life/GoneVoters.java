@@ -252,7 +252,9 @@ public final class GoneVoters {
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Free space on the disks; the voters then go on by themselves";
         } else if (gone.stream().anyMatch(voter -> fateOf(voter).equals(HANGS))) {
-            String byLease = "a replica with a sound disk continues the store, or any instance once you stop that node";
+            String byLease = voters.size() == 1
+                    ? "stop that node, and the others continue the store"
+                    : "an instance with a sound disk continues the store";
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Repair the disk; nothing is lost then. Otherwise "
                     + (help == Help.LEASE ? byLease : "stop that node, and run " + COMMAND + " at another");

@@ -14,6 +14,7 @@ import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -23,13 +24,15 @@ class GroundsTest {
 
     private static final Address OWN = new Address("127.0.0.1", 7100);
     private static final Address VOTER = new Address("127.0.0.2", 7100);
+    private static final Address OTHER = new Address("127.0.0.3", 7100);
 
     private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
     private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
-    private final Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
+    private Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
     private Survey survey = new Survey(List.of());
     private List<Member> restarting = List.of();
+    private List<Fleet.Instance> others = List.of();
 
     private String whyNot(long now, Address... seeds) {
         Attributes attributes = new Attributes(1, OWN, Map.of(), Tags.none(), 1, 1);
@@ -37,7 +40,9 @@ class GroundsTest {
         NodeAdvertisement said = new NodeAdvertisement(
                         "a:1", 0, 0, true, 1, NodeAdvertisement.State.EMPTY, FeatureLevel.NEWEST)
                 .as(NodeAdvertisement.Kind.TRANSIENT);
-        Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)), List.of(), restarting);
+        List<Fleet.Instance> all = new ArrayList<>(List.of(new Fleet.Instance(self, said)));
+        all.addAll(others);
+        Fleet fleet = new Fleet("a", all, List.of(), restarting);
         return grounds.whyNot(new Situation(0, List.of(), fleet, survey), List.of(seeds), false, now);
     }
 
@@ -78,13 +83,48 @@ class GroundsTest {
     }
 
     @Test
-    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangs() {
+    void anEmptyNodeDoesNotReplaceAReplicaWhoseDiskHangsUnlessItCanAskForABackup() {
         findExpiredRecord();
         assertThat(whyNot(0, OWN)).isEmpty();
 
         survey = new Survey(List.of(), List.of("b:1"));
 
         assertThat(whyNot(0, OWN)).contains("the replica at b:1, whose disk hangs");
+
+        others = List.of(other(MemberState.ALIVE, 9));
+
+        assertThat(whyNot(0, OWN)).isEmpty();
+    }
+
+    @Test
+    void aListedAddressDelaysAClaimOnlyIfASilentReplicaMayBeThere() {
+        grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 120 * SECOND, 0), calls);
+        findExpiredRecord();
+        assertThat(whyNot(0, OWN, OTHER)).contains("waits for the instance at 127.0.0.3:7100");
+
+        for (MemberState state : MemberState.values()) {
+            boolean isSilent = state == MemberState.SUSPECT || state == MemberState.DEAD;
+            others = List.of(other(state, 9));
+            assertThat(whyNot(0, OWN, OTHER).contains("may have logs"))
+                    .as("%s", state)
+                    .isEqualTo(isSilent);
+            assertThat(whyNot(0, OWN)).isEmpty();
+            others = List.of(other(state, 0));
+            assertThat(whyNot(0, OWN, OTHER)).doesNotContain("may have logs");
+        }
+
+        others = List.of(other(MemberState.DEAD, 9));
+        calls.read(120 * SECOND);
+        calls.found("v", calls.record(), 120 * SECOND);
+        assertThat(whyNot(120 * SECOND, OWN, OTHER)).isEmpty();
+    }
+
+    private static Fleet.Instance other(MemberState state, long replica) {
+        return new Fleet.Instance(
+                new Member(new NodeId("b", 1), 0, state, new Attributes(1, OTHER, Map.of(), Tags.none(), 1, 1)),
+                new NodeAdvertisement(
+                                "b:1", 5, replica, true, 1, NodeAdvertisement.State.INITIALISED, FeatureLevel.NEWEST)
+                        .as(NodeAdvertisement.Kind.TRANSIENT));
     }
 
     @Test
@@ -92,15 +132,14 @@ class GroundsTest {
         ClusterRecord closed = ClusterRecord.after(null, 5, 1);
         closed.state = ClusterRecord.State.CLOSED;
         Address voter = new Address("127.0.0.2", 7100);
-        Address other = new Address("127.0.0.3", 7100);
         closed.voters.add(voter);
         calls.read(0);
         calls.found("v", closed, 0);
 
         assertThat(whyNot(0, OWN, voter)).isEmpty();
-        assertThat(whyNot(0, OWN, other)).contains("127.0.0.3:7100, where no instance has answered");
+        assertThat(whyNot(0, OWN, OTHER)).contains("127.0.0.3:7100, where no instance has answered");
         calls.read(15 * SECOND);
         calls.found("v", closed, 15 * SECOND);
-        assertThat(whyNot(15 * SECOND, OWN, other)).isEmpty();
+        assertThat(whyNot(15 * SECOND, OWN, OTHER)).isEmpty();
     }
 }

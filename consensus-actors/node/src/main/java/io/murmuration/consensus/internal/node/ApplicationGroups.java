@@ -25,6 +25,7 @@ import io.murmuration.membership.Surroundings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,6 +99,11 @@ final class ApplicationGroups {
     private boolean ended;
 
     private final Set<String> collected = new TreeSet<>();
+    private boolean isCollecting;
+    private List<String> leavers = List.of();
+
+    /** The groups for which {@link #parkIfUnused} has been begun, and has not succeeded. */
+    private final Set<String> unused = new TreeSet<>();
 
     /** Whether it gives those states, each of which it keeps until that is done. */
     private boolean isLast;
@@ -538,45 +544,66 @@ final class ApplicationGroups {
         }
     }
 
-    /** The last transient voter takes the offered logs as it stops, for its final backup. */
+    /**
+     * Takes the offered logs that would end with their transient nodes. The leader of the store
+     * does so while those nodes leave, and the last voter as it stops, for its final backup.
+     */
     void collectOffers() {
         HostedReplica store = host.hosted(Coordination.STORE);
-        if (store == null || !mayStart()) {
+        if (isCollecting || store == null || !mayStart()) {
             return;
         }
-        CompletionStage<?> all = !store.isOnlyVoter()
+        isCollecting = true;
+        CompletionStage<?> all = !(host.leaving ? store.isOnlyVoter() : store.isReadyLeader())
                 ? CompletableFuture.completedStage(true)
                 : GroupBootstrap.founded(kv())
                         .thenAccept(
                                 names -> names.forEach(name -> inStore(name).thenAcceptAsync(this::collect, actor)));
         all.whenCompleteAsync(
                 (done, failure) -> after(PAUSE, () -> {
-                    if (host.leaving) {
+                    isCollecting = false;
+                    if (host.leaving || !leavers.isEmpty()) {
                         collectOffers();
                     }
                 }),
                 actor);
     }
 
-    /** Tries once, as the final backup waits meanwhile. */
+    /** The nodes at these endpoints have left the store, and stop once their groups are safe. */
+    void leavers(List<String> endpoints) {
+        leavers = endpoints;
+        if (!endpoints.isEmpty()) {
+            collectOffers();
+        }
+    }
+
+    /** A node that stops tries once, as its final backup waits meanwhile. */
     private void collect(ParkedGroup found) {
         String name = found.name();
         String own = host.self(host.replicaId()).endpoint();
-        boolean isOfOthers = !found.parking().electable().isEmpty()
-                && found.parking().offers().stream()
-                        .anyMatch(each -> !each.endpoint().equals(own));
-        if (isOfOthers
+        List<Parking.Offer> electable = found.parking().electable();
+        boolean isEnding = found.parking().offers().stream()
+                .anyMatch(each -> host.leaving ? !each.endpoint().equals(own) : leavers.contains(each.endpoint()));
+        if (isEnding
+                && !electable.isEmpty()
                 && mayTake()
                 && !wanted.containsKey(name)
                 && !busy.contains(name)
-                && collected.addAll(found.parking().electable().stream()
-                        .map(each -> name + each)
-                        .toList())) {
+                && (!host.leaving
+                        || collected.addAll(
+                                electable.stream().map(each -> name + each).toList()))) {
             busy.add(name);
             handover.settle(name)
                     .thenCompose(hasTaken -> handover.take(found, () -> !hasTaken && mayTake()))
                     .thenCompose(hasCopy -> handover.settle(name))
-                    .whenCompleteAsync((done, failure) -> busy.remove(name), actor);
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                busy.remove(name);
+                                if (host.isRunning() && withLogs().contains(name)) {
+                                    watchUnused(name, PAUSE);
+                                }
+                            },
+                            actor);
         }
     }
 
@@ -592,10 +619,20 @@ final class ApplicationGroups {
      * @param last whether the replicas acknowledge nothing more, and may be stopped
      */
     CompletionStage<List<State>> states(boolean last) {
+        return states(withLogs(), last);
+    }
+
+    /** Returns those of the groups that run, which need no disk. */
+    CompletionStage<List<State>> statesOfRunning() {
+        return states(
+                host.groupsOfApplications().stream().map(each -> each.name).toList(), false);
+    }
+
+    private CompletionStage<List<State>> states(Collection<String> names, boolean last) {
         CompletionStage<List<State>> all = CompletableFuture.completedStage(new ArrayList<>());
         // Nothing says when a backup is done with, so only the last one may keep files.
         AtomicLong room = last ? null : new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
-        for (String name : withLogs()) {
+        for (String name : names) {
             all = all.thenCombine(state(name, last, room), (states, next) -> {
                 states.add(next);
                 return states;
@@ -706,7 +743,13 @@ final class ApplicationGroups {
 
     /** Gives the store the logs that the application does not run, so that other nodes can. */
     void parkUnusedLater() {
-        withLogs().forEach(name -> parkIfUnused(name, untilUnused));
+        withLogs().forEach(name -> watchUnused(name, untilUnused));
+    }
+
+    private void watchUnused(String name, Duration delay) {
+        if (unused.add(name)) {
+            parkIfUnused(name, delay);
+        }
     }
 
     /** The application has had its time in an earlier cluster. This node may have the only logs. */
@@ -810,7 +853,9 @@ final class ApplicationGroups {
                         .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
                         .thenAccept(isDone -> {
                             busy.remove(name);
-                            if (!isDone) {
+                            if (isDone) {
+                                unused.remove(name);
+                            } else {
                                 parkIfUnused(name, next);
                             }
                         });

@@ -13,6 +13,7 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,10 @@ final class HostedReplica {
 
     /** Whether its log waits for space. */
     boolean diskFull;
+
+    /** The backup of its state since the disk has failed, with why that fails; null for none. */
+    @Nullable
+    CompletionStage<String> saving;
 
     /** Whether it acknowledges nothing more, and ends when its writes have. */
     boolean isDraining;
@@ -88,6 +93,7 @@ final class HostedReplica {
             unheard = false;
         } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
             diskFull = event instanceof GroupEvent.DiskFull;
+            saving = null;
         }
     }
 

@@ -97,6 +97,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     BackupProblem,
                     Observe,
                     Freeze,
+                    FreezeWithEntries,
                     Inspect,
                     Seal,
                     TakeOver,
@@ -163,6 +164,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
      * @param alone whether it must be the only voter for that; see {@link GroupReplica#seal()}
      */
     record Freeze(CompletableFuture<FrozenGroup> frozen, boolean last, boolean alone) implements Command {}
+
+    /** Requests {@link GroupReplica#freezeWithEntries}. */
+    record FreezeWithEntries(CompletableFuture<FrozenGroup> frozen) implements Command {}
 
     /** Requests {@link GroupReplica#facts}. */
     record Inspect(CompletableFuture<ReplicaFacts> facts) implements Command {}
@@ -403,6 +407,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                 .onMessage(Describe.class, this::onDescribe)
                 .onMessage(Retire.class, this::onRetire)
                 .onMessage(Freeze.class, this::onFreeze)
+                .onMessage(FreezeWithEntries.class, this::onFreezeWithEntries)
                 .onMessage(Inspect.class, this::onInspect)
                 .onMessage(Seal.class, seal -> onSeal())
                 .onMessage(TakeOver.class, this::onTakeOver)
@@ -667,6 +672,15 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     !freeze.last() ? replica.freeze() : freeze.alone() ? replica.seal() : replica.abandon();
             stopped |= freeze.last();
             freeze.frozen().complete(frozen);
+        } catch (IllegalStateException notNow) {
+            freeze.frozen().completeExceptionally(notNow);
+        }
+        return this;
+    }
+
+    private Behavior<Command> onFreezeWithEntries(FreezeWithEntries freeze) {
+        try {
+            freeze.frozen().complete(replica.freezeWithEntries());
         } catch (IllegalStateException notNow) {
             freeze.frozen().completeExceptionally(notNow);
         }

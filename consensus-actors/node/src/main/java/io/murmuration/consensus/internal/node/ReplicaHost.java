@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
+import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationSettings;
@@ -390,6 +391,11 @@ final class ReplicaHost {
         } else if (command instanceof HandOverTimedOut) {
             replicas.values().forEach(each -> context.stop(each.actor));
         }
+    }
+
+    /** See {@link BackupCollector#ofRunning}. */
+    CompletionStage<Backup> backupOfRunning(HostedReplica store) {
+        return BackupCollector.ofRunning(store, new BackupCollector.Place(clusterId, node), this, state::get);
     }
 
     private void onReplicaStopped(String group, String why) {

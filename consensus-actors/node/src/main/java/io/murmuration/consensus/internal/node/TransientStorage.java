@@ -269,7 +269,8 @@ final class TransientStorage {
         readErrors.claimAt(claim.note().version(), nowNanos);
         FormerGroups groups = fetched.groups();
         try {
-            if (fetched.isReachable()) {
+            // A backup may be much older than the store of such a node. A replica rarely is.
+            if (fetched.isReachable() || (fetched.lacksStore() && claim.replica() == null)) {
                 leaveStore(claim, self.node());
                 throw new IOException(fetched.lacking());
             }
@@ -396,6 +397,16 @@ final class TransientStorage {
                     () -> save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    /** Saves the state of replicas that run. Returns why that has failed; else empty. */
+    String saveFromHeap(Backup all) {
+        try {
+            return saveForNext(all) ? "" : "the arbiter has refused it";
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("the store of this node cannot be saved for the next cluster: reason={}", e.getMessage());
+            return String.valueOf(e.getMessage());
         }
     }
 

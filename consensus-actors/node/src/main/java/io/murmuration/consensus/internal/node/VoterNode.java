@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationSettings;
@@ -16,6 +17,7 @@ import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.recovery.LogFetch;
 import io.murmuration.consensus.life.LifeSettings;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.NodeLife;
@@ -37,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +51,7 @@ final class VoterNode implements NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationActor.class);
 
     private static final Duration SOON = Duration.ofMillis(20);
+    private static final Duration SAVING = Duration.ofMinutes(1);
 
     final NodeLife life;
     final GroupLogs logs;
@@ -57,6 +61,7 @@ final class VoterNode implements NodeProcess {
     private final Membership membership;
     private final NodeDirectory directory;
     private final Transport transport;
+    private final TransientStorage storage;
     private final @Nullable ArbiterClient arbiter;
     private final @Nullable TransientBackups backups;
 
@@ -79,7 +84,7 @@ final class VoterNode implements NodeProcess {
                         place,
                         membership.settings().swim().cluster(),
                         settings.backups().keep());
-        TransientStorage storage = new TransientStorage(
+        storage = new TransientStorage(
                 settings,
                 directory,
                 backups,
@@ -111,14 +116,44 @@ final class VoterNode implements NodeProcess {
     }
 
     CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into) {
+        CompletableFuture<String> unsaved = new CompletableFuture<>();
         if (hosts != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
+            saveIfDiskWaits(hosts).thenAccept(unsaved::complete);
             hosts.groups.pause();
+        } else {
+            unsaved.complete("");
         }
+        // The other node waits only so long for an answer. After a refusal, it asks again.
+        after(SAVING, () -> unsaved.completeExceptionally(new IllegalStateException("it is still writing a backup")));
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         awaitPause(closed);
         return closed.thenApplyAsync(
-                now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)),
-                node.getContext().getSystem().dispatchers().lookup(Aside.WORK));
+                        now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)), aside())
+                .thenCombine(unsaved, (unreadable, why) -> why.isEmpty() ? unreadable : LogFetch.UNSAVED + why);
+    }
+
+    private Executor aside() {
+        return node.getContext().getSystem().dispatchers().lookup(Aside.WORK);
+    }
+
+    /**
+     * A replica whose disk is full or hangs cannot build the next cluster, but may have the newest
+     * writes. So it puts them into a backup (A-8). Completes with why that has failed; else empty.
+     */
+    private CompletionStage<String> saveIfDiskWaits(ReplicaHost running) {
+        HostedReplica store = running.hosted(Coordination.STORE);
+        if (store == null || !store.diskFull || arbiter == null) {
+            return CompletableFuture.completedStage("");
+        }
+        CompletionStage<String> saving = store.saving;
+        if (saving == null) {
+            saving = running.backupOfRunning(store)
+                    // A replica without a whole state has nothing to give.
+                    .handleAsync((all, none) -> all == null ? "" : storage.saveFromHeap(all), aside())
+                    .whenCompleteAsync((why, failure) -> store.saving = "".equals(why) ? store.saving : null, node);
+            store.saving = saving;
+        }
+        return saving;
     }
 
     private void awaitPause(CompletableFuture<Boolean> closed) {
@@ -198,6 +233,9 @@ final class VoterNode implements NodeProcess {
                     ConsensusPeers.rivals(seen, discovered, cluster, hosts.replicaId()),
                     ConsensusPeers.members(seen));
             hosts.tellStore(new RaftActor.Replaced(ConsensusPeers.replaced(discovered)));
+            if (settings.isTransient()) {
+                hosts.groups.leavers(node.fleet().endpointsOut());
+            }
         }
         List<String> configured = hosts == null ? List.of() : hosts.endpoints();
         node.news.endpoints(ConsensusPeers.endpoints(seen, discovered, cluster, configured));

@@ -40,8 +40,12 @@ public final class LogFetch {
      *
      * @param lacking why a better log has not arrived; empty if none is known
      * @param isReachable whether that log is on a node that answers, so that no claim may drop it
+     * @param lacksStore whether a node whose disk takes no writes has failed to save its store
      */
-    public record Result(FormerGroups groups, String lacking, boolean isReachable) {}
+    public record Result(FormerGroups groups, String lacking, boolean isReachable, boolean lacksStore) {}
+
+    /** Begins the reason of such a node, in the place of one for an unreadable log. */
+    public static final String UNSAVED = "has a disk that takes no writes, and cannot put its store into a backup: ";
 
     /**
      * The members as they are now, since one may restart during a fetch.
@@ -197,9 +201,10 @@ public final class LogFetch {
         byte[] why = new byte[in.getInt()];
         in.get(why);
         if (why.length > 0) {
+            String reason = new String(why, StandardCharsets.UTF_8);
             unreadable.put(
                     new Source(node, cluster),
-                    node.name() + " cannot read the log of a group: " + new String(why, StandardCharsets.UTF_8));
+                    node.name() + (reason.startsWith(UNSAVED) ? " " : " cannot read the log of a group: ") + reason);
         } else {
             unreadable.remove(new Source(node, cluster));
         }
@@ -224,7 +229,7 @@ public final class LogFetch {
         Row next = rows.poll();
         if (!obstacle.isEmpty()) {
             groups.clear();
-            then.accept(new Result(groups, obstacle, true));
+            then.accept(new Result(groups, obstacle, true, false));
         } else if (next == null) {
             finishOrRetry();
         } else {
@@ -253,6 +258,8 @@ public final class LogFetch {
             }
             LOG.error("the logs of groups are still unreadable, and may have newer writes: reasons={}", failing);
         }
+        Optional<String> unsaved =
+                failing.stream().filter(each -> each.contains(UNSAVED)).findFirst();
         String lacking = interrupted.stream()
                 .map(Row::copy)
                 .filter(groups::lacks)
@@ -262,7 +269,12 @@ public final class LogFetch {
                         failing.isEmpty()
                                 ? ""
                                 : failing.get(0) + " (to give that log up, move its folder out of the data directory)");
-        then.accept(new Result(groups, lacking, false));
+        then.accept(new Result(
+                groups,
+                unsaved.map(why -> why + " (to give that store up, stop the node)")
+                        .orElse(lacking),
+                false,
+                unsaved.isPresent()));
     }
 
     private void retry() {

@@ -1,18 +1,23 @@
 package io.murmuration.consensus.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationSettings;
+import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientFounding;
+import io.murmuration.consensus.internal.recovery.LogFetch;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.Chunks;
@@ -90,6 +95,20 @@ class TransientStorageTest {
             assertThat(Backup.verify(in).groups())
                     .extracting(Backup.Group::name)
                     .containsExactly("store", "small");
+        }
+    }
+
+    @Test
+    void anEmptyNodeBuildsNoClusterWhileAnotherCannotSaveItsStore() {
+        GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED_COPY, 1, 1, 1, 7, "");
+        Claim claim = new Claim(note, null, false, null, QuietTimes.NONE);
+        LogFetch.Result fetched = new LogFetch.Result(new FormerGroups(List.of(), null), "b cannot", false, true);
+        try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
+            TransientStorage storage = new TransientStorage(CoordinationSettings.defaults(), directory, null, null);
+
+            assertThatThrownBy(() -> storage.build(claim, SELF, fetched, 1_798_286_400_000_000L, 0))
+                    .hasMessage("b cannot");
+            assertThat(directory.groups()).isEmpty();
         }
     }
 
