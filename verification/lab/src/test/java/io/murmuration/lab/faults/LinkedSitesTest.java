@@ -83,6 +83,9 @@ class LinkedSitesTest {
     private static final String WEST = SUBNETS.get("west") + 2;
     private static final String RELAY = SUBNETS.get("east") + 1;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** Four JVMs start at once, beside those of other tests. */
+    private static final Duration START = Duration.ofMinutes(3);
     private static final String DEADLINE = "murmuration.consensus.client.deadline";
     private static final List<String> NODES = List.of("alpha", "beta", "gamma");
     private static final int FEW = 500;
@@ -185,7 +188,7 @@ class LinkedSitesTest {
                 "west",
                 "alpha",
                 "--keys alpha.keys --raft " + WEST + ":7300 --data " + data + " --http " + WEST + ":7180");
-        eventually("west runs", () -> west("raft status"));
+        eventually("west runs", START, () -> west("raft status"));
     }
 
     private String run(String command) {
@@ -227,10 +230,14 @@ class LinkedSitesTest {
     }
 
     private void eventually(String what, ThrowingRunnable assertion) throws IOException {
+        eventually(what, PATIENCE, assertion);
+    }
+
+    private void eventually(String what, Duration patience, ThrowingRunnable assertion) throws IOException {
         long began = System.nanoTime();
         try {
             Awaitility.await(what)
-                    .atMost(PATIENCE)
+                    .atMost(patience)
                     .pollInterval(Duration.ofMillis(250))
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(assertion);
@@ -390,7 +397,7 @@ class LinkedSitesTest {
         int copied = entries(east, "/_sites/west/", prefix).size();
         figure(node + " was killed after " + copied + " of " + MANY + " keys");
         startEast(NODES.indexOf(node));
-        eventually("it runs again", () -> get(NODES.indexOf(node), "/sites"));
+        eventually("it runs again", START, () -> get(NODES.indexOf(node), "/sites"));
         return copied < MANY;
     }
 
