@@ -11,7 +11,6 @@ import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
-import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +40,11 @@ final class Grounds {
     /** When one was last seen; null if none was. */
     private @Nullable Long undeclaredNanos;
 
+    /** A listed address whose instance may have logs, and when that was last silent. */
+    private @Nullable Address awaited;
+
+    private long awaitedNanos;
+
     /** A replica that builds the next cluster no longer answers, so this never falls. */
     private long replicasAhead;
 
@@ -68,6 +72,7 @@ final class Grounds {
         if (hasRestartingVoter(seen)) {
             undeclaredNanos = now;
         }
+        awaitLogs(seen.fleet(), Objects.requireNonNullElse(seeds, List.of()), now);
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
@@ -145,9 +150,8 @@ final class Grounds {
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
                     + " voters have";
         }
-        Address other = mayReturnWithLogs(record, seen, seeds);
-        if (other != null && calls.unchangedNanos() < settings.returnNanos()) {
-            return "the store has lost its majority, and waits for the instance at " + other + " for "
+        if (awaited != null && calls.unchangedNanos() < settings.returnNanos()) {
+            return "the store has lost its majority, and waits for the instance at " + awaited + " for "
                     + settings.returnNanos() / SECOND + " s, as it may have logs";
         }
         return seen.lastIndex() > 0 ? "" : whyNotFromBackup(seen);
@@ -251,15 +255,21 @@ final class Grounds {
     }
 
     /**
-     * Returns a listed address whose instance is silent. As a learner, it may have more of the store
-     * than this node, or the only log of an application's group.
+     * A silent instance may be a learner with more of the store than this node, or with the only
+     * log of an application's group. Once it is back, its replica needs a moment to answer.
      */
-    private static @Nullable Address mayReturnWithLogs(
-            ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
-        return Objects.requireNonNullElse(seeds, List.<Address>of()).stream()
-                .filter(seed -> mayHaveLogs(seed, record.cluster, seen.fleet()))
-                .findFirst()
-                .orElse(null);
+    private void awaitLogs(Fleet fleet, List<Address> seeds, long now) {
+        ClusterRecord record = calls.record();
+        for (Address seed : seeds) {
+            if (record != null && mayHaveLogs(seed, record.cluster, fleet)) {
+                awaited = seed;
+                awaitedNanos = now;
+                return;
+            }
+        }
+        if (awaited != null && (!seeds.contains(awaited) || now - awaitedNanos >= 2 * TURN_NANOS)) {
+            awaited = null;
+        }
     }
 
     private static boolean mayHaveLogs(Address seed, long cluster, Fleet fleet) {
@@ -267,11 +277,8 @@ final class Grounds {
                 .filter(each -> seed.isSameAs(each.member().address()))
                 .toList();
         if (there.isEmpty()) {
-            // A process that has just started has not heard of the dead members.
-            return Stream.concat(
-                            fleet.clients().stream(),
-                            fleet.undeclared().stream().map(Member::address))
-                    .noneMatch(seed::isSameAs);
+            // The instance is starting, or has died before this process could hear of it.
+            return fleet.clients().stream().noneMatch(seed::isSameAs);
         }
         // A single survivor only suspects the others.
         return there.stream().noneMatch(each -> each.member().state() == MemberState.ALIVE)

@@ -364,6 +364,9 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         claimsFromReplica = claim.replica() != null;
         BooleanSupplier isOvertaken =
                 () -> foundVersion != null && !foundVersion.equals(claim.note().version());
+        if (claimsFromReplica) {
+            tell(LocalReplicas::keepState);
+        }
         life.leaveCluster(() -> files.build(
                 claim,
                 isOvertaken,

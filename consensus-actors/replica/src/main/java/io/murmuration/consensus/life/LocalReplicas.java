@@ -80,6 +80,9 @@ public interface LocalReplicas extends HandoverCore.Replicas {
      */
     void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused);
 
+    /** Keeps their state for a backup, in case a claim cannot save the logs that it closes now. */
+    default void keepState() {}
+
     /** Stops all replicas at once. */
     void abandon(Runnable then);
 

@@ -105,11 +105,12 @@ class GroundsTest {
         for (MemberState state : MemberState.values()) {
             boolean isSilent = state == MemberState.SUSPECT || state == MemberState.DEAD;
             others = List.of(other(state, 9));
+            assertThat(whyNot(0, OWN)).isEmpty();
             assertThat(whyNot(0, OWN, OTHER).contains("may have logs"))
                     .as("%s", state)
                     .isEqualTo(isSilent);
-            assertThat(whyNot(0, OWN)).isEmpty();
             others = List.of(other(state, 0));
+            assertThat(whyNot(0, OWN)).isEmpty();
             assertThat(whyNot(0, OWN, OTHER)).doesNotContain("may have logs");
         }
 

@@ -3,6 +3,7 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
@@ -122,7 +123,12 @@ final class GroupRun {
         }
         CompletionStage<?> stopped = first.process.leave();
         platform.pass(Duration.ofSeconds(17));
-        Instance heir = others.get(0);
+        // The leader may have taken the log already.
+        GroupStatus store = platform.await(others.get(0).coordination.admin().status());
+        boolean leads = store.replicas().stream()
+                .anyMatch(each -> each.address().replica() == store.leader()
+                        && each.address().node().equals(others.get(0).name()));
+        Instance heir = others.get(leads ? 1 : 0);
         Map<?, ?> folders = ReadErrors.folders(heir.disk);
         run(heir);
         platform.awaitExactly(() -> folders.containsKey(COPY));
@@ -264,6 +270,7 @@ final class GroupRun {
 
     void returnLate() {
         List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
         Instance survivor = lost.remove(random.nextInt(3));
         Instance spare = platform.start(1).get(0);
         run(spare);
@@ -281,6 +288,56 @@ final class GroupRun {
         Instance back = platform.restart(spare);
         run(back);
         platform.await("the group answers", () -> reads(back));
+    }
+
+    /** The claimant is a new process, and the learner's start is slow or fails once. */
+    void returnToNewcomer() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance spare = platform.start(1).get(0);
+        run(spare);
+        write(spare);
+        platform.await(spare.coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+        platform.crash(lost);
+        platform.crash(List.of(spare));
+        platform.listed.add(Links.address(spare.number));
+        Instance newcomer = platform.launch(1, "").get(0);
+        platform.pass(Duration.ofSeconds(20 + random.nextInt(30)));
+        platform.startsConsensus = false;
+        Instance back = platform.restart(spare);
+        platform.pass(Duration.ofSeconds(1 + random.nextInt(20)));
+        if (random.nextBoolean()) {
+            note("crash", List.of(back));
+            platform.crash(List.of(back));
+            platform.pass(Duration.ofSeconds(random.nextInt(20)));
+            back = platform.restart(back);
+        }
+        back.coordination.start();
+        run(newcomer);
+        platform.pass(UNTIL_GIVEN.multipliedBy(3));
+        platform.await("the group answers", () -> reads(newcomer));
+        assertThat(platform.await(newcomer.coordination.kv().get("kept"))).isPresent();
+    }
+
+    /** The survivor notices nothing of its disk before its claim closes the logs. */
+    void failInClaim() throws ReflectiveOperationException {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance survivor = lost.remove(random.nextInt(3));
+        run(survivor);
+        write(survivor);
+        platform.await(survivor.coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+        platform.crash(lost);
+        ReadErrors.in(survivor.disk, "store");
+        ReadErrors.in(survivor.disk, "memo");
+        pause();
+        Instance sound = platform.launch(1, "").get(0);
+        run(sound);
+        platform.pass(Duration.ofMinutes(3));
+        assertThat(platform.await(sound.coordination.kv().get("kept"))).isPresent();
+        platform.await("the group answers", () -> reads(sound));
     }
 
     /** No instance that stays runs the group, and later ones may not either. */

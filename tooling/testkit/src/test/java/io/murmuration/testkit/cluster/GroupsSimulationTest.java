@@ -189,6 +189,18 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims() + "\nstore.quota = 1 MiB", false, GroupRun::rollBack);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aNewInstanceWaitsUntilAReturningLearnerCanAnswer(long seed) {
+        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, GroupRun::returnToNewcomer);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimantWhoseDiskFailsLeavesItsStateToTheNext(long seed) {
+        play(seed, withQuickClaims(), false, GroupRun::failInClaim);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }

@@ -86,6 +86,7 @@ class LinkedSitesTest {
 
     /** Four JVMs start at once, beside those of other tests. */
     private static final Duration START = Duration.ofMinutes(3);
+
     private static final String DEADLINE = "murmuration.consensus.client.deadline";
     private static final List<String> NODES = List.of("alpha", "beta", "gamma");
     private static final int FEW = 500;

@@ -224,6 +224,14 @@ record ActorReplicas(
     }
 
     @Override
+    public void keepState() {
+        HostedReplica store = hosts.hosted(Coordination.STORE);
+        if (store != null && arbiter != null) {
+            arbiter.saveUnlessClaimed(hosts.backupOfRunning(store));
+        }
+    }
+
+    @Override
     public void abandon(Runnable then) {
         hosts.groups.wanted().forEach(node.pendingGroups::add);
         hosts.abandon(() -> {

@@ -15,6 +15,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.SegmentedLog;
@@ -619,13 +620,16 @@ final class ApplicationGroups {
      * @param last whether the replicas acknowledge nothing more, and may be stopped
      */
     CompletionStage<List<State>> states(boolean last) {
-        return states(withLogs(), last);
+        return states(withLogs(), last).thenApplyAsync(states -> states, actor);
     }
 
-    /** Returns those of the groups that run, which need no disk. */
+    /** Returns those of the groups that run; none if a disk holds up their thread meanwhile. */
     CompletionStage<List<State>> statesOfRunning() {
-        return states(
-                host.groupsOfApplications().stream().map(each -> each.name).toList(), false);
+        CompletableFuture<List<State>> all = new CompletableFuture<>();
+        Runnable callOff = Timing.of(context.getSystem()).after(ANSWER.plus(PAUSE), () -> all.complete(List.of()));
+        states(host.groupsOfApplications().stream().map(each -> each.name).toList(), false)
+                .thenAccept(all::complete);
+        return all.whenComplete((states, failure) -> callOff.run());
     }
 
     private CompletionStage<List<State>> states(Collection<String> names, boolean last) {
@@ -638,7 +642,7 @@ final class ApplicationGroups {
                 return states;
             });
         }
-        return all.thenApplyAsync(states -> states, actor);
+        return all;
     }
 
     private Set<String> withLogs() {

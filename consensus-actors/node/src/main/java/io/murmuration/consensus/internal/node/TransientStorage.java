@@ -47,6 +47,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +120,9 @@ final class TransientStorage {
 
     /** The end of the log that {@link #leaveStore} has saved last. */
     private Parking.Log left = Parking.Log.NONE;
+
+    /** The state that the replicas had as a claim closed them, until it has built its cluster. */
+    private final AtomicReference<@Nullable CompletionStage<Backup>> kept = new AtomicReference<>();
 
     TransientStorage(
             CoordinationSettings settings,
@@ -274,7 +279,9 @@ final class TransientStorage {
                 leaveStore(claim, self.node());
                 throw new IOException(fetched.lacking());
             }
-            return whileOpen(() -> replaceFiles(claim, self, groups, wallMicros));
+            Built built = whileOpen(() -> replaceFiles(claim, self, groups, wallMicros));
+            kept.set(null);
+            return built;
         } catch (LogException | IllegalStateException | OutOfMemoryError e) {
             groups.clear();
             leaveStore(claim, self.node());
@@ -321,6 +328,18 @@ final class TransientStorage {
         ClusterRecord former = claim.former();
         if (claim.replica() != null && former != null) {
             leaveLogs(former.cluster(), node, false);
+        }
+    }
+
+    void keep(CompletionStage<Backup> running) {
+        kept.set(running);
+    }
+
+    /** Saves what {@link #keep} was given, unless the claim has built its cluster since. */
+    void saveKept() {
+        CompletionStage<Backup> running = kept.getAndSet(null);
+        if (running != null) {
+            running.thenAccept(this::saveFromHeap);
         }
     }
 
