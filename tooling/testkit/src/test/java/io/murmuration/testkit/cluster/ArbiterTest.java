@@ -601,8 +601,8 @@ class ArbiterTest {
             Instance empty = platform.launch(1, "").get(0);
             platform.pass(Duration.ofSeconds(20));
 
-            Instance late = platform.restart(first, restored);
-            platform.listed.remove(Links.address(late.number));
+            // At the address of the former voter, the empty node would wait for it.
+            Instance late = platform.launch(restored);
             platform.await(empty.joined);
             platform.pass(A_WHILE);
 

@@ -149,8 +149,7 @@ public final class BackupCollector {
                     replica.actor.tell(new RaftActor.Freeze(frozen, freeze.last(), freeze.isFinal()));
                     return store.thenCombine(
                             host.groups.states(freeze.last()),
-                            (known, states) -> backup(
-                                    freeze.isFinal(), freeze.current(), place, timeOf(freeze, replica), known, states));
+                            (known, states) -> backup(freeze, place, timeOf(freeze, replica), known, states));
                 })
                 .whenComplete((backup, failure) -> {
                     if (failure == null) {
@@ -164,12 +163,14 @@ public final class BackupCollector {
     /** Collects what the running replicas have, without waiting for a write to their disk. */
     static CompletionStage<Backup> ofRunning(
             HostedReplica replica, Place place, ReplicaHost host, Supplier<Store> state) {
-        Instant now = timeOf(System.currentTimeMillis(), replica.replica, replica.configuration);
+        // It counts like the last backup of a voter that was not relieved.
+        ReplicaHostCommand.Freeze last = new ReplicaHostCommand.Freeze(new CompletableFuture<>(), false, true);
+        Instant now = timeOf(last, replica);
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         CompletionStage<Known> store = frozen.thenApply(first -> Known.in(first, state.get(), place.clusterId()));
         replica.actor.tell(new RaftActor.FreezeWithEntries(frozen));
         return store.thenCombine(
-                host.groups.statesOfRunning(), (known, states) -> backup(false, false, place, now, known, states));
+                host.groups.statesOfRunning(), (known, states) -> backup(last, place, now, known, states));
     }
 
     /**
@@ -253,7 +254,7 @@ public final class BackupCollector {
     }
 
     private static Backup backup(
-            boolean isFinal, boolean isStoreCurrent, Place place, Instant now, Known known, List<State> states) {
+            ReplicaHostCommand.Freeze freeze, Place place, Instant now, Known known, List<State> states) {
         List<FrozenGroup> groups = new ArrayList<>(List.of(known.store()));
         Set<String> missing = new TreeSet<>(known.founded());
         Set<String> outdated = new TreeSet<>();
@@ -262,16 +263,16 @@ public final class BackupCollector {
             if (frozen != null) {
                 groups.add(frozen);
                 missing.remove(each.group());
-                if (!each.isCurrent() && !(isFinal && known.hasMajority(each.group(), states))) {
+                if (!each.isCurrent() && !(freeze.isFinal() && known.hasMajority(each.group(), states))) {
                     outdated.add(each.group());
                 }
             }
         }
-        if (isFinal && !missing.isEmpty()) {
+        if (freeze.isFinal() && !missing.isEmpty()) {
             LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
         }
-        boolean current = isStoreCurrent && outdated.isEmpty();
-        if (isFinal && !current) {
+        boolean current = freeze.current() && outdated.isEmpty();
+        if (freeze.isFinal() && !current) {
             LOG.warn("the final backup may lack the last writes of groups that have other voters: groups={}", outdated);
         }
         // Their state stays in the backup, as it may be all that is left of them.
