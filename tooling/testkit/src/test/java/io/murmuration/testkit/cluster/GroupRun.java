@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -247,6 +248,25 @@ final class GroupRun {
 
     /** The only sound disk is that of a voter that lags, or of a new instance. */
     void fillDisks() {
+        fillDisks(() -> "");
+    }
+
+    /** The first instances reach the arbiter through a link, which then breaks. */
+    void fillDisksAndBreak(Path link) throws IOException {
+        Path arbiter = link.toRealPath();
+        fillDisks(() -> {
+            try {
+                Files.delete(link);
+                Files.createFile(link);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return "murmuration.consensus.arbiter.url = \"" + arbiter + "\"";
+        });
+    }
+
+    /** @param whenFull returns further settings for the instance with a sound disk */
+    private void fillDisks(Supplier<String> whenFull) {
         List<Instance> full = threeVoters();
         full.forEach(this::run);
         platform.pass(UNTIL_GIVEN);
@@ -256,9 +276,10 @@ final class GroupRun {
         write(full.get(0));
         full.forEach(each -> each.disk.fill());
         answer(full.get(0).coordination.kv().put("refused", "x".repeat(500_000)));
+        String more = whenFull.get();
         Instance sound = random.nextBoolean()
-                ? platform.restart(lagging)
-                : platform.launch(1, "").get(0);
+                ? platform.restart(lagging, more)
+                : platform.launch(1, more).get(0);
         note("sound", List.of(sound));
         run(sound);
         platform.pass(Duration.ofMinutes(2));

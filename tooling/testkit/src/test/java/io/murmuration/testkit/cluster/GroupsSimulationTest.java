@@ -1,5 +1,7 @@
 package io.murmuration.testkit.cluster;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -175,6 +177,13 @@ class GroupsSimulationTest {
     @MethodSource("seeds")
     void aClaimHasTheWritesOfVotersWhoseDisksTakeNoMore(long seed) {
         play(seed, withQuickClaims(), false, GroupRun::fillDisks);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void itAlsoHasThemIfTheseVotersCannotWriteToTheArbiter(long seed) throws IOException {
+        Path link = Files.createSymbolicLink(folder.resolve("link"), Files.createDirectory(folder.resolve("real")));
+        play(seed, withQuickClaims() + "\narbiter.url = \"" + link + "\"", false, run -> run.fillDisksAndBreak(link));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -55,7 +55,7 @@ public final class FormerGroups {
             return group.name();
         }
 
-        FrozenGroup frozen() {
+        public FrozenGroup frozen() {
             return new FrozenGroup(name(), group.index(), group.term(), group.version(), GroupImage.chunks(parts));
         }
     }
@@ -150,6 +150,15 @@ public final class FormerGroups {
                 each.parts().clear();
             }
         }
+    }
+
+    /** Returns the store that a node has given beside its groups; null if none has. */
+    public @Nullable Copy store() {
+        return best.get(Coordination.STORE);
+    }
+
+    public void dropStore() {
+        removeIf(each -> each.name().equals(Coordination.STORE));
     }
 
     public void clear() {

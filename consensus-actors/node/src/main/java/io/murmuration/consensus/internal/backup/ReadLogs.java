@@ -1,9 +1,12 @@
 package io.murmuration.consensus.internal.backup;
 
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The logs that a node has read for other nodes. The list only grows, as they copy from it while
@@ -21,6 +24,19 @@ public final class ReadLogs {
     public synchronized void add(String log, Copy copy) {
         if (isCleared || copies.putIfAbsent(log, copy) != null) {
             copy.parts().clear();
+        }
+    }
+
+    /** Adds the states of running replicas. They stay in the heap, as the disk takes no writes. */
+    public void addAll(Backup running) {
+        for (Backup.Group each : running.positions()) {
+            String log = "heap " + each.name();
+            if (!has(log)) {
+                FormerGroups one = new FormerGroups();
+                FrozenGroup state = Objects.requireNonNull(running.group(each.name()));
+                one.offer(state, running.head().clusterId(), 0, "the heap of this node");
+                add(log, one.all().get(0));
+            }
         }
     }
 

@@ -45,9 +45,9 @@ final class HostedReplica {
     /** Whether its log waits for space. */
     boolean diskFull;
 
-    /** The backup of its state since the disk has failed, with why that fails; null for none. */
+    /** The backup of its state since the disk has failed, and whether it is saved; null for none. */
     @Nullable
-    CompletionStage<String> saving;
+    CompletionStage<Boolean> saving;
 
     /** Whether it acknowledges nothing more, and ends when its writes have. */
     boolean isDraining;

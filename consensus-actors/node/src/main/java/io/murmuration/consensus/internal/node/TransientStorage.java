@@ -274,10 +274,10 @@ final class TransientStorage {
         readErrors.claimAt(claim.note().version(), nowNanos);
         FormerGroups groups = fetched.groups();
         try {
-            // A backup may be much older than the store of such a node. A replica rarely is.
-            if (fetched.isReachable() || (fetched.lacksStore() && claim.replica() == null)) {
+            String lacking = fetched.isReachable() ? fetched.lacking() : saveCopiedStore(claim, groups, self.node());
+            if (!lacking.isEmpty()) {
                 leaveStore(claim, self.node());
-                throw new IOException(fetched.lacking());
+                throw new IOException(lacking);
             }
             Built built = whileOpen(() -> replaceFiles(claim, self, groups, wallMicros));
             kept.set(null);
@@ -290,6 +290,37 @@ final class TransientStorage {
             readErrors.isClaiming = false;
             groups.clear();
         }
+    }
+
+    /** Writes the backup that another node has failed to write. Returns why not, if it is needed. */
+    private String saveCopiedStore(Claim claim, FormerGroups groups, String node) {
+        FormerGroups.Copy copy = groups.store();
+        ClusterRecord former = claim.former();
+        try {
+            if (copy == null || former == null || copy.cluster() != former.cluster()) {
+                return "";
+            }
+            Parking.Log end = copy.end();
+            if (claim.replica() != null
+                    && !claim.prefers(new ClusterRecord.Saved("", copy.cluster(), end.term(), end.index()))) {
+                return "";
+            }
+            FrozenGroup state = copy.frozen();
+            SessionTable sessions = new SessionTable();
+            Store store = new Store(sessions);
+            new GroupReplay(store, sessions).read(state.content(), state.index(), state.term());
+            return saveFromHeap(new Backup(headOf(store, copy.cluster(), node), List.of(copy.frozen())))
+                    ? ""
+                    : copy.origin() + " may have most of the store, and neither that disk nor the arbiter takes"
+                            + " writes: repair either, or stop that node to give its store up";
+        } finally {
+            groups.dropStore();
+        }
+    }
+
+    private static Backup.Head headOf(Store store, long cluster, String node) {
+        Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
+        return new Backup.Head(cluster, node, now, false, GroupLogs.foundedIn(store));
     }
 
     private Built replaceFiles(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
@@ -364,12 +395,7 @@ final class TransientStorage {
                 Store store = new Store(sessions);
                 FrozenGroup state = new GroupReplay(store, sessions)
                         .freeze(files, meta -> files.snapshots().open(meta).chunks());
-                Supplier<Backup.Head> head = () -> new Backup.Head(
-                        own.clusterId(),
-                        node,
-                        Instant.ofEpochMilli(System.currentTimeMillis()),
-                        false,
-                        GroupLogs.foundedIn(store));
+                Supplier<Backup.Head> head = () -> headOf(store, own.clusterId(), node);
                 if (withGroups) {
                     return saveWithGroups(head, state, store);
                 }
@@ -419,13 +445,13 @@ final class TransientStorage {
         }
     }
 
-    /** Saves the state of replicas that run. Returns why that has failed; else empty. */
-    String saveFromHeap(Backup all) {
+    /** Saves a state that is in no log of this node. Returns whether that has worked. */
+    boolean saveFromHeap(Backup all) {
         try {
-            return saveForNext(all) ? "" : "the arbiter has refused it";
+            return saveForNext(all);
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for the next cluster: reason={}", e.getMessage());
-            return String.valueOf(e.getMessage());
+            return false;
         }
     }
 

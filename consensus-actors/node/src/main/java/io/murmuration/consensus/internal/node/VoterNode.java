@@ -17,7 +17,7 @@ import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
-import io.murmuration.consensus.internal.recovery.LogFetch;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.life.LifeSettings;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.NodeLife;
@@ -116,20 +116,28 @@ final class VoterNode implements NodeProcess {
     }
 
     CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into) {
-        CompletableFuture<String> unsaved = new CompletableFuture<>();
+        CompletableFuture<Boolean> given = new CompletableFuture<>();
         if (hosts != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
-            saveIfDiskWaits(hosts).thenAccept(unsaved::complete);
+            giveIfDiskWaits(hosts, into).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    given.complete(true);
+                } else {
+                    given.completeExceptionally(new IllegalStateException(
+                            "its disk takes no writes, and it can neither save nor copy its store: to give that up,"
+                                    + " stop the node (" + GroupClient.causeOf(failure) + ")"));
+                }
+            });
             hosts.groups.pause();
         } else {
-            unsaved.complete("");
+            given.complete(true);
         }
         // The other node waits only so long for an answer. After a refusal, it asks again.
-        after(SAVING, () -> unsaved.completeExceptionally(new IllegalStateException("it is still writing a backup")));
+        after(SAVING, () -> given.completeExceptionally(new IllegalStateException("it is still writing a backup")));
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         awaitPause(closed);
         return closed.thenApplyAsync(
                         now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)), aside())
-                .thenCombine(unsaved, (unreadable, why) -> why.isEmpty() ? unreadable : LogFetch.UNSAVED + why);
+                .thenCombine(given, (unreadable, done) -> unreadable);
     }
 
     private Executor aside() {
@@ -138,22 +146,30 @@ final class VoterNode implements NodeProcess {
 
     /**
      * A replica whose disk is full or hangs cannot build the next cluster, but may have the newest
-     * writes. So it puts them into a backup (A-8). Completes with why that has failed; else empty.
+     * writes. So it puts them into a backup (A-8). If that fails, it offers them as a copy, which
+     * takes more heap.
      */
-    private CompletionStage<String> saveIfDiskWaits(ReplicaHost running) {
+    private CompletionStage<?> giveIfDiskWaits(ReplicaHost running, ReadLogs into) {
         HostedReplica store = running.hosted(Coordination.STORE);
         if (store == null || !store.diskFull || arbiter == null) {
-            return CompletableFuture.completedStage("");
+            return CompletableFuture.completedStage(true);
         }
-        CompletionStage<String> saving = store.saving;
+        CompletionStage<Boolean> saving = store.saving;
         if (saving == null) {
             saving = running.backupOfRunning(store)
                     // A replica without a whole state has nothing to give.
-                    .handleAsync((all, none) -> all == null ? "" : storage.saveFromHeap(all), aside())
-                    .whenCompleteAsync((why, failure) -> store.saving = "".equals(why) ? store.saving : null, node);
+                    .handleAsync((all, none) -> all == null || storage.saveFromHeap(all), aside());
             store.saving = saving;
         }
-        return saving;
+        return saving.thenComposeAsync(
+                isSaved -> {
+                    if (isSaved) {
+                        return CompletableFuture.completedStage(null);
+                    }
+                    store.saving = null;
+                    return running.backupOfRunning(store).thenAcceptAsync(into::addAll, aside());
+                },
+                node);
     }
 
     private void awaitPause(CompletableFuture<Boolean> closed) {

@@ -38,14 +38,11 @@ public final class LogFetch {
     /**
      * The result of a fetch.
      *
+     * @param groups with the store if a node can write that neither to its disk nor to the arbiter
      * @param lacking why a better log has not arrived; empty if none is known
      * @param isReachable whether that log is on a node that answers, so that no claim may drop it
-     * @param lacksStore whether a node whose disk takes no writes has failed to save its store
      */
-    public record Result(FormerGroups groups, String lacking, boolean isReachable, boolean lacksStore) {}
-
-    /** Begins the reason of such a node, in the place of one for an unreadable log. */
-    public static final String UNSAVED = "has a disk that takes no writes, and cannot put its store into a backup: ";
+    public record Result(FormerGroups groups, String lacking, boolean isReachable) {}
 
     /**
      * The members as they are now, since one may restart during a fetch.
@@ -201,10 +198,9 @@ public final class LogFetch {
         byte[] why = new byte[in.getInt()];
         in.get(why);
         if (why.length > 0) {
-            String reason = new String(why, StandardCharsets.UTF_8);
             unreadable.put(
                     new Source(node, cluster),
-                    node.name() + (reason.startsWith(UNSAVED) ? " " : " cannot read the log of a group: ") + reason);
+                    node.name() + " cannot read the log of a group: " + new String(why, StandardCharsets.UTF_8));
         } else {
             unreadable.remove(new Source(node, cluster));
         }
@@ -229,7 +225,7 @@ public final class LogFetch {
         Row next = rows.poll();
         if (!obstacle.isEmpty()) {
             groups.clear();
-            then.accept(new Result(groups, obstacle, true, false));
+            then.accept(new Result(groups, obstacle, true));
         } else if (next == null) {
             finishOrRetry();
         } else {
@@ -258,8 +254,6 @@ public final class LogFetch {
             }
             LOG.error("the logs of groups are still unreadable, and may have newer writes: reasons={}", failing);
         }
-        Optional<String> unsaved =
-                failing.stream().filter(each -> each.contains(UNSAVED)).findFirst();
         String lacking = interrupted.stream()
                 .map(Row::copy)
                 .filter(groups::lacks)
@@ -269,12 +263,7 @@ public final class LogFetch {
                         failing.isEmpty()
                                 ? ""
                                 : failing.get(0) + " (to give that log up, move its folder out of the data directory)");
-        then.accept(new Result(
-                groups,
-                unsaved.map(why -> why + " (to give that store up, stop the node)")
-                        .orElse(lacking),
-                false,
-                unsaved.isPresent()));
+        then.accept(new Result(groups, lacking, false));
     }
 
     private void retry() {

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives the logs of this node's groups of applications to a node that builds the next cluster,
  * which asks with a {@link LogFetch}. The groups pause meanwhile, so that they acknowledge nothing
- * that the copy lacks. Only the node's actor uses it.
+ * that the copy lacks. The store is among them if the node can write it nowhere. Only the node's
+ * actor uses it.
  *
  * <pre>
  *   request   CopyState for the store: the cluster and 0, or the id of the offer and a part from 1

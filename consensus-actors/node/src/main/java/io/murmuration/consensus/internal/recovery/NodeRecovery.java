@@ -577,6 +577,7 @@ public final class NodeRecovery {
                 if (!fetched.lacking().isEmpty()) {
                     throw new IOException(fetched.lacking());
                 }
+                fetched.groups().dropStore(); // The recovery has chosen its replica.
                 LatestBackup backup = latest.call().orElse(null);
                 ClusterRecovery.Sources sources =
                         new ClusterRecovery.Sources(backup, fetched.groups(), false, any -> true);

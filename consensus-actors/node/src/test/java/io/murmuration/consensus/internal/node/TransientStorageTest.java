@@ -1,16 +1,18 @@
 package io.murmuration.consensus.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.FormerGroups;
@@ -29,11 +31,13 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,7 @@ class TransientStorageTest {
 
     private static final ReplicaAddress SELF = new ReplicaAddress(1, "a", "a:1");
     private static final int ROOM = 50_000;
+    private static final long NOW_MICROS = 1_798_286_400_000_000L;
 
     @TempDir
     private Path folder;
@@ -51,7 +56,7 @@ class TransientStorageTest {
     private static boolean saveWhatFits(TransientBackups backups) throws IOException {
         LogSettings log = LogSettings.DEFAULT.inHeap();
         try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
-            new TransientFounding(7, List.of(SELF), 1_798_286_400_000_000L, null, false, QuietTimes.NONE)
+            new TransientFounding(7, List.of(SELF), NOW_MICROS, null, false, QuietTimes.NONE)
                     .found(directory, log, SELF.replica(), true);
             Map.of("large", 2 * ROOM, "small", 1).forEach((group, bytes) -> {
                 Chunks content = new GroupImage(GroupReplica.initialSnapshot(List.of(SELF)))
@@ -98,18 +103,38 @@ class TransientStorageTest {
         }
     }
 
-    @Test
-    void anEmptyNodeBuildsNoClusterWhileAnotherCannotSaveItsStore() {
-        GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED_COPY, 1, 1, 1, 7, "");
-        Claim claim = new Claim(note, null, false, null, QuietTimes.NONE);
-        LogFetch.Result fetched = new LogFetch.Result(new FormerGroups(List.of(), null), "b cannot", false, true);
+    /** Claims with a log that ends in that term, beside a copy of the store that ends in term 5. */
+    private Throwable claimBesideCopy(long term) throws IOException {
+        byte[] record = "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
+        GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 8, "");
+        ReplicaFacts own = new ReplicaFacts(
+                "store", 1, term, term, 1, 1, 0, false, false, false, false, List.of(SELF), 0, QuietTimes.NONE);
+        Claim claim = new Claim(note, ClusterRecord.decode(record), true, own, QuietTimes.NONE);
+        Arbiter full = (Arbiter) Proxy.newProxyInstance(
+                Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("put")) {
+                        throw new IOException("No space left on device");
+                    }
+                    return method.invoke(new FolderArbiter(folder), arguments);
+                });
         try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
-            TransientStorage storage = new TransientStorage(CoordinationSettings.defaults(), directory, null, null);
-
-            assertThatThrownBy(() -> storage.build(claim, SELF, fetched, 1_798_286_400_000_000L, 0))
-                    .hasMessage("b cannot");
-            assertThat(directory.groups()).isEmpty();
+            TransientStorage storage = new TransientStorage(
+                    CoordinationSettings.defaults(), directory, new TransientBackups(full, "shop", 2), null);
+            new TransientFounding(7, List.of(SELF), NOW_MICROS, null, false, QuietTimes.NONE)
+                    .found(directory, storage.logs().settings(), SELF.replica(), true);
+            FrozenGroup store =
+                    storage.logs().read("store", new AtomicLong(ROOM)).frozen();
+            FormerGroups groups = new FormerGroups(List.of(7L), null);
+            groups.offer(new FrozenGroup("store", store.index(), 5, store.version(), store.content()), 7, 0, "b");
+            return catchThrowable(
+                    () -> storage.build(claim, SELF, new LogFetch.Result(groups, "", false), NOW_MICROS, 0));
         }
+    }
+
+    @Test
+    void aClaimWaitsForRoomInTheArbiterOnlyIfACopyHasMoreOfTheStore() throws IOException {
+        assertThat(claimBesideCopy(4)).hasMessageStartingWith("b may have most of the store");
+        assertThat(claimBesideCopy(6)).isNull();
     }
 
     @Test

@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
-import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.machine.FeatureLevel;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,28 +74,6 @@ class LogFetchTest {
         pass(1);
 
         assertThat(sent).hasSize(1);
-    }
-
-    @Test
-    void aStoreThatIsNotSavedIsAskedForAgainAndThenReported() {
-        byte[] why = (LogFetch.UNSAVED + "no space").getBytes(StandardCharsets.UTF_8);
-        byte[] offer = ByteBuffer.allocate(12 + why.length)
-                .putLong(1)
-                .putInt(why.length)
-                .put(why)
-                .array();
-        startWithoutAnswer(List.of());
-
-        for (int second = 0; second < 40 && results.isEmpty(); second++) {
-            pass(1);
-            ((ClientActor.Call) sent.remove()).answer().complete(new Response.Done(1, 0, 0, offer));
-        }
-
-        assertThat(Duration.ofNanos(nanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(30));
-        assertThat(results).singleElement().satisfies(result -> {
-            assertThat(result.lacksStore()).isTrue();
-            assertThat(result.lacking()).contains("a has a disk that takes no writes", "no space", "stop the node");
-        });
     }
 
     @Test
