@@ -66,7 +66,7 @@ public final class Arbitration implements Permit {
          * Returns why the node itself cannot claim; empty if it can. One that has failed would
          * never serve, and one whose log is not open would replace it by a backup.
          */
-        String whyNotClaim(boolean runsStore);
+        String whyNotClaim(@Nullable ReplicaFacts store);
 
         /** The node may go on with what its directory has now. */
         void start();
@@ -818,7 +818,7 @@ public final class Arbitration implements Permit {
     /** Looks for a ground to claim, and returns for what the node waits. */
     private String seek(long now) {
         String why = grounds.whyNot(seen, seeds, isFollowed, now);
-        why = why.isEmpty() ? effects.whyNotClaim(seen.store() != null) : why;
+        why = why.isEmpty() ? effects.whyNotClaim(seen.store()) : why;
         ClusterRecord record = calls.record();
         boolean joins = phase == Phase.FOUNDING && seesCluster(record);
         boolean mayBuild = now - buildNanos >= 0 && calls.mayCall(now) && calls.hasAnsweredWithin(2 * SECOND, now);

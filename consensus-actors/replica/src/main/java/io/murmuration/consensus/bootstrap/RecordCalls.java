@@ -90,6 +90,8 @@ final class RecordCalls {
     /** Since when this version is known, and the arbiter has failed no call. */
     private long unchangedNanos;
 
+    private long watchedNanos;
+
     /** Whether this version is from a confirmed swap of this process. */
     private boolean isConfirmed;
 
@@ -179,6 +181,11 @@ final class RecordCalls {
      */
     long unchangedNanos() {
         return isFresh && problem.isEmpty() ? seenNanos - unchangedNanos : -1;
+    }
+
+    /** Returns the sum of all such times for this version. A failed call only interrupts it. */
+    long watchedNanos() {
+        return watchedNanos;
     }
 
     boolean permits(long cluster, long now) {
@@ -310,6 +317,8 @@ final class RecordCalls {
     }
 
     private void know(@Nullable String newVersion, @Nullable ClusterRecord found, boolean isOther, long now) {
+        long sinceLast = Math.min(sentNanos - seenNanos, sentNanos - unchangedNanos);
+        watchedNanos = isOther ? 0 : watchedNanos + Math.max(0, sinceLast);
         unchangedNanos = isOther ? now : unchangedNanos;
         isKnown = true;
         isFresh = sentNanos - doubtedNanos >= 0;

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 public final class GroupImage {
 
     /** Only a replica that catches up has more that it has not applied. */
-    private static final long MOST_STORE_ENTRY_BYTES = 64 << 20;
+    private static final long MOST_ENTRY_BYTES = 64 << 20;
 
     private static final int PAGE_BYTES = 4 << 20;
 
@@ -72,12 +72,12 @@ public final class GroupImage {
         return count;
     }
 
-    /** Returns the state of the store with the entries that follow it in a log. */
-    static FrozenGroup withEntries(FrozenGroup store, LogStore log) {
+    /** Returns a state with the entries that follow it in a log. */
+    static FrozenGroup withEntries(FrozenGroup state, LogStore log) {
         List<byte[]> entries = new ArrayList<>();
-        long term = store.term();
-        long next = store.index() + 1;
-        long room = MOST_STORE_ENTRY_BYTES;
+        long term = state.term();
+        long next = state.index() + 1;
+        long room = MOST_ENTRY_BYTES;
         boolean follows = next >= log.firstIndex() && next <= log.lastIndex() && log.term(next - 1) == term;
         while (follows && next <= log.lastIndex() && room > 0) {
             List<Entry> page = log.entries(next, log.lastIndex() + 1, room);
@@ -90,11 +90,11 @@ public final class GroupImage {
             }
         }
         if (entries.isEmpty()) {
-            return store;
+            return state;
         }
         Chunks rest = GroupSnapshot.sections(() -> null, chunks(entries));
-        return new FrozenGroup(store.group(), store.index(), term, store.version(), () -> {
-            byte[] part = store.content().next();
+        return new FrozenGroup(state.group(), state.index(), term, state.version(), () -> {
+            byte[] part = state.content().next();
             return part == null ? rest.next() : part;
         });
     }

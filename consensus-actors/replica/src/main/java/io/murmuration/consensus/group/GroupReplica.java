@@ -836,17 +836,17 @@ public final class GroupReplica {
     }
 
     /**
-     * Returns the state of the store with the entries that this replica has not applied. A leader
-     * may have committed them on its word.
+     * Returns the state with the entries that this replica has not applied. A leader may have
+     * committed them on its word.
      *
      * @throws IllegalStateException if there is no complete state at the moment
      */
     public FrozenGroup freezeWithEntries() {
         FrozenGroup applied = freeze();
         // Founders of an older release would leave the entries out, and so get another state.
-        boolean takesEntries = failure == null && state.level() >= FeatureLevel.ARBITER;
+        boolean isOlder = settings.group().equals(GroupSettings.STORE) && state.level() < FeatureLevel.ARBITER;
         try {
-            return takesEntries ? GroupImage.withEntries(applied, log) : applied;
+            return failure == null && !isOlder ? GroupImage.withEntries(applied, log) : applied;
         } catch (RuntimeException unreadable) {
             return applied;
         }

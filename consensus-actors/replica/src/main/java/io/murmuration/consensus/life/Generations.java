@@ -353,9 +353,18 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     @Override
-    public String whyNotClaim(boolean runsStore) {
-        boolean hasIdleLog = !runsStore && files.cluster() != 0;
-        return life.failure().isEmpty() && hasIdleLog ? "this node waits for its own replica to start" : life.failure();
+    public String whyNotClaim(@Nullable ReplicaFacts store) {
+        LocalReplicas replicas = life.replicas();
+        ClusterRecord record = core.record();
+        if (!life.failure().isEmpty()) {
+            return life.failure();
+        } else if (store == null) {
+            return files.cluster() == 0 ? "" : "this node waits for its own replica to start";
+        }
+        boolean isCurrent = record != null && record.cluster() == life.cluster();
+        return replicas == null || !isCurrent || replicas.mayClose(store)
+                ? ""
+                : "this node writes a backup before it claims the store";
     }
 
     @Override
@@ -364,9 +373,6 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         claimsFromReplica = claim.replica() != null;
         BooleanSupplier isOvertaken =
                 () -> foundVersion != null && !foundVersion.equals(claim.note().version());
-        if (claimsFromReplica) {
-            tell(LocalReplicas::keepState);
-        }
         life.leaveCluster(() -> files.build(
                 claim,
                 isOvertaken,

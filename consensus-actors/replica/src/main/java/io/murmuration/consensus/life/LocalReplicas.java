@@ -80,8 +80,10 @@ public interface LocalReplicas extends HandoverCore.Replicas {
      */
     void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused);
 
-    /** Keeps their state for a backup, in case a claim cannot save the logs that it closes now. */
-    default void keepState() {}
+    /** Returns whether a claim may close them. Otherwise they begin to save their state. */
+    default boolean mayClose(ReplicaFacts store) {
+        return true;
+    }
 
     /** Stops all replicas at once. */
     void abandon(Runnable then);

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  *
  * @param answers one for each endpoint that has answered
  * @param hanging the endpoints whose replicas have refused, as their disks hang
+ * @param silent the endpoints that were asked in vain, and have not blamed their disks
  */
-public record Survey(List<Answer> answers, List<String> hanging) {
+public record Survey(List<Answer> answers, List<String> hanging, List<String> silent) {
 
     /** Raft's order of logs. Among equal logs, every node chooses the same. */
     private static final Comparator<GroupStatus> BY_LOG = Comparator.<GroupStatus>comparingLong(
@@ -27,10 +28,11 @@ public record Survey(List<Answer> answers, List<String> hanging) {
     public Survey {
         answers = List.copyOf(answers);
         hanging = List.copyOf(hanging);
+        silent = List.copyOf(silent);
     }
 
     public Survey(List<Answer> answers) {
-        this(answers, List.of());
+        this(answers, List.of(), List.of());
     }
 
     /** The status of the replica at an endpoint. */

@@ -341,6 +341,21 @@ final class GroupRun {
         assertThat(platform.await(newcomer.coordination.kv().get("kept"))).isPresent();
     }
 
+    /** Each process counts the wait for the other voters from its own start. */
+    void returnInTurn() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        platform.await(lost.get(0).coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+        platform.crash(lost);
+        lost.forEach(each -> platform.listed.add(Links.address(each.number)));
+        Instance first = platform.launch(1, "").get(0);
+        platform.pass(Duration.ofSeconds(40 + random.nextInt(70)));
+        platform.restart(lost.get(random.nextInt(3)));
+        platform.pass(Duration.ofMinutes(3));
+        assertThat(platform.await(first.coordination.kv().get("kept"))).isPresent();
+    }
+
     /** The survivor notices nothing of its disk before its claim closes the logs. */
     void failInClaim() throws ReflectiveOperationException {
         List<Instance> lost = threeVoters();

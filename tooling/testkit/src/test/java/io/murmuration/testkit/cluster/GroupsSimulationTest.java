@@ -206,6 +206,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void aClaimHasTheStoreOfAVoterThatStillWaitsForItsOwnTurn(long seed) {
+        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, GroupRun::returnInTurn);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void aClaimantWhoseDiskFailsLeavesItsStateToTheNext(long seed) {
         play(seed, withQuickClaims(), false, GroupRun::failInClaim);
     }

@@ -2,11 +2,14 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
+import io.murmuration.consensus.machine.Chunks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The logs that a node has read for other nodes. The list only grows, as they copy from it while
@@ -16,6 +19,16 @@ public final class ReadLogs {
 
     private final Map<String, Copy> copies = new LinkedHashMap<>();
     private boolean isCleared;
+    private Parking.Log store = Parking.Log.NONE;
+
+    /** Returns the end of the node's log of the store, if its replica runs. */
+    public synchronized Parking.Log store() {
+        return store;
+    }
+
+    public synchronized void storeEnds(Parking.Log end) {
+        store = end;
+    }
 
     public synchronized boolean has(String log) {
         return copies.containsKey(log);
@@ -27,14 +40,30 @@ public final class ReadLogs {
         }
     }
 
-    /** Adds the states of running replicas. They stay in the heap, as the disk takes no writes. */
+    /**
+     * Adds the states of running replicas. They stay in the heap, as the disk may take no writes.
+     *
+     * @throws IllegalStateException if they need more than a fifth of it
+     */
     public void addAll(Backup running) {
+        AtomicLong room = new AtomicLong(Runtime.getRuntime().maxMemory() / 5);
         for (Backup.Group each : running.positions()) {
             String log = "heap " + each.name();
             if (!has(log)) {
-                FormerGroups one = new FormerGroups();
                 FrozenGroup state = Objects.requireNonNull(running.group(each.name()));
-                one.offer(state, running.head().clusterId(), 0, "the heap of this node");
+                Chunks content = () -> {
+                    byte[] part = state.content().next();
+                    if (part != null && room.addAndGet(-part.length) < 0) {
+                        throw new IllegalStateException("its heap has no room for a copy");
+                    }
+                    return part;
+                };
+                FormerGroups one = new FormerGroups();
+                one.offer(
+                        new FrozenGroup(each.name(), each.index(), each.term(), each.version(), content),
+                        running.head().clusterId(),
+                        0,
+                        "the heap of this node");
                 add(log, one.all().get(0));
             }
         }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param gone runs when the replicas were abandoned, and have stopped
  */
 record ActorReplicas(
-        CoordinationActor node, ReplicaHost hosts, @Nullable ArbiterClient arbiter, Runnable gone)
+        CoordinationActor node, ReplicaHost hosts, @Nullable ArbiterClient arbiter, StoreSaver saver, Runnable gone)
         implements LocalReplicas {
 
     @Override
@@ -224,11 +224,8 @@ record ActorReplicas(
     }
 
     @Override
-    public void keepState() {
-        HostedReplica store = hosts.hosted(Coordination.STORE);
-        if (store != null && arbiter != null) {
-            arbiter.saveUnlessClaimed(hosts.backupOfRunning(store));
-        }
+    public boolean mayClose(ReplicaFacts store) {
+        return saver.mayClose(store);
     }
 
     @Override

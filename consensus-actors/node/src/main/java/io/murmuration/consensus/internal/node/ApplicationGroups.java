@@ -15,7 +15,6 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.SegmentedLog;
@@ -26,7 +25,6 @@ import io.murmuration.membership.Surroundings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -620,29 +618,16 @@ final class ApplicationGroups {
      * @param last whether the replicas acknowledge nothing more, and may be stopped
      */
     CompletionStage<List<State>> states(boolean last) {
-        return states(withLogs(), last).thenApplyAsync(states -> states, actor);
-    }
-
-    /** Returns those of the groups that run; none if a disk holds up their thread meanwhile. */
-    CompletionStage<List<State>> statesOfRunning() {
-        CompletableFuture<List<State>> all = new CompletableFuture<>();
-        Runnable callOff = Timing.of(context.getSystem()).after(ANSWER.plus(PAUSE), () -> all.complete(List.of()));
-        states(host.groupsOfApplications().stream().map(each -> each.name).toList(), false)
-                .thenAccept(all::complete);
-        return all.whenComplete((states, failure) -> callOff.run());
-    }
-
-    private CompletionStage<List<State>> states(Collection<String> names, boolean last) {
         CompletionStage<List<State>> all = CompletableFuture.completedStage(new ArrayList<>());
         // Nothing says when a backup is done with, so only the last one may keep files.
         AtomicLong room = last ? null : new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
-        for (String name : names) {
+        for (String name : withLogs()) {
             all = all.thenCombine(state(name, last, room), (states, next) -> {
                 states.add(next);
                 return states;
             });
         }
-        return all;
+        return all.thenApplyAsync(states -> states, actor);
     }
 
     private Set<String> withLogs() {

@@ -10,17 +10,14 @@ import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
-import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.life.ArbiterCalls;
 import io.murmuration.consensus.life.StoredBackup;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.transport.Aside;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -32,9 +29,6 @@ import org.slf4j.LoggerFactory;
 final class ArbiterClient implements ArbiterCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArbiterClient.class);
-
-    /** Much less than the turn for which other nodes let this one claim. */
-    private static final Duration SLOW_CLAIM = Duration.ofSeconds(10);
 
     private final CoordinationActor node;
     private final Arbiter arbiter;
@@ -228,12 +222,6 @@ final class ArbiterClient implements ArbiterCalls {
                     LOG.error("the last backup has failed", error);
                     then.accept(null);
                 });
-    }
-
-    /** A disk may show only in a claim that it hangs, and may then hold up the node's actor too. */
-    void saveUnlessClaimed(CompletionStage<Backup> running) {
-        storage.keep(running);
-        Timing.of(node.getContext().getSystem()).after(SLOW_CLAIM, () -> aside.execute(storage::saveKept));
     }
 
     void saveWhatFits(Backup failed, Runnable then) {

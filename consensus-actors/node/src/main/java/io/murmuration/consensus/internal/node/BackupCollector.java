@@ -162,15 +162,35 @@ public final class BackupCollector {
 
     /** Collects what the running replicas have, without waiting for a write to their disk. */
     static CompletionStage<Backup> ofRunning(
-            HostedReplica replica, Place place, ReplicaHost host, Supplier<Store> state) {
+            HostedReplica replica, Place place, ReplicaHost host, Supplier<Store> state, Timing timing) {
         // It counts like the last backup of a voter that was not relieved.
         ReplicaHostCommand.Freeze last = new ReplicaHostCommand.Freeze(new CompletableFuture<>(), false, true);
         Instant now = timeOf(last, replica);
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         CompletionStage<Known> store = frozen.thenApply(first -> Known.in(first, state.get(), place.clusterId()));
         replica.actor.tell(new RaftActor.FreezeWithEntries(frozen));
-        return store.thenCombine(
-                host.groups.statesOfRunning(), (known, states) -> backup(last, place, now, known, states));
+        CompletionStage<List<State>> all = CompletableFuture.completedStage(new ArrayList<>());
+        for (HostedReplica each : host.groupsOfApplications()) {
+            all = all.thenCombine(stateOf(each, timing), (states, next) -> {
+                states.add(next);
+                return states;
+            });
+        }
+        return store.thenCombine(all, (known, states) -> backup(last, place, now, known, states));
+    }
+
+    private static CompletionStage<State> stateOf(HostedReplica group, Timing timing) {
+        CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
+        group.actor.tell(new RaftActor.FreezeWithEntries(frozen));
+        timing.after(PATIENCE, () -> frozen.completeExceptionally(late()));
+        List<ReplicaSet> voters = List.of(group.configuration.voters());
+        return frozen.thenApply(state -> State.of(
+                        state, null, new Parking.Log(group.replica, state.term(), state.index(), voters), false))
+                .exceptionally(failure -> {
+                    String why = GroupClient.causeOf(failure).getMessage();
+                    LOG.warn("a replica has given no state for the backup: group={} reason={}", group.name, why);
+                    return State.none(group.name);
+                });
     }
 
     /**

@@ -533,15 +533,14 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into) {
-        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId, into);
+    public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, boolean withStore) {
+        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId, into, withStore);
     }
 
     @Override
     public void resumeGroups() {
-        ReplicaHost hosts = hosts();
-        if (hosts != null) {
-            hosts.groups.resume();
+        if (voter != null) {
+            voter.resumeGroups();
         }
     }
 

@@ -112,7 +112,7 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
                         closed -> {}));
         node.aside(
                 () -> storage.clustersWithLogs(claim),
-                clusters -> node.recovery.fetchLogs(clusters, isOvertaken, fetched -> {
+                clusters -> node.recovery.fetchLogs(clusters, TransientStorage.storeOf(claim), isOvertaken, fetched -> {
                     isFetched.set(true);
                     if (isOvertaken.getAsBoolean()) {
                         fetched.groups().clear();

@@ -13,7 +13,6 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +43,6 @@ final class HostedReplica {
 
     /** Whether its log waits for space. */
     boolean diskFull;
-
-    /** The backup of its state since the disk has failed, and whether it is saved; null for none. */
-    @Nullable
-    CompletionStage<Boolean> saving;
 
     /** Whether it acknowledges nothing more, and ends when its writes have. */
     boolean isDraining;
@@ -93,7 +88,6 @@ final class HostedReplica {
             unheard = false;
         } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
             diskFull = event instanceof GroupEvent.DiskFull;
-            saving = null;
         }
     }
 

@@ -394,8 +394,8 @@ final class ReplicaHost {
     }
 
     /** See {@link BackupCollector#ofRunning}. */
-    CompletionStage<Backup> backupOfRunning(HostedReplica store) {
-        return BackupCollector.ofRunning(store, new BackupCollector.Place(clusterId, node), this, state::get);
+    CompletionStage<Backup> backupOfRunning(HostedReplica store, Timing timing) {
+        return BackupCollector.ofRunning(store, new BackupCollector.Place(clusterId, node), this, state::get, timing);
     }
 
     private void onReplicaStopped(String group, String why) {

@@ -1,5 +1,9 @@
 package io.murmuration.consensus.internal.node;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.Coordination;
@@ -14,6 +18,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupReplay;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
@@ -37,6 +42,9 @@ import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -46,9 +54,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -118,11 +125,8 @@ final class TransientStorage {
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
 
-    /** The end of the log that {@link #leaveStore} has saved last. */
-    private Parking.Log left = Parking.Log.NONE;
-
-    /** The state that the replicas had as a claim closed them, until it has built its cluster. */
-    private final AtomicReference<@Nullable CompletionStage<Backup>> kept = new AtomicReference<>();
+    /** The end of this node's log that was saved last for the next cluster. */
+    private volatile Parking.Log left = Parking.Log.NONE;
 
     TransientStorage(
             CoordinationSettings settings,
@@ -250,6 +254,19 @@ final class TransientStorage {
                 : former.clustersWithLogs();
     }
 
+    /** Returns how much a claim has of the former cluster's store, without other nodes. */
+    static Parking.Log storeOf(Claim claim) {
+        ReplicaFacts own = claim.replica();
+        ClusterRecord former = claim.former();
+        ClusterRecord.Saved named = former == null ? null : former.backup();
+        Parking.Log replica =
+                own == null ? Parking.Log.NONE : new Parking.Log(0, own.lastTerm(), own.lastIndex(), List.of());
+        Parking.Log backup = former == null || named == null || named.cluster() != former.cluster()
+                ? Parking.Log.NONE
+                : new Parking.Log(0, named.term(), named.index(), List.of());
+        return backup.isAheadOf(replica) ? backup : replica;
+    }
+
     private boolean lacksNothing(ClusterRecord former) {
         ClusterRecord.Saved last = former.backup();
         try {
@@ -279,9 +296,7 @@ final class TransientStorage {
                 leaveStore(claim, self.node());
                 throw new IOException(lacking);
             }
-            Built built = whileOpen(() -> replaceFiles(claim, self, groups, wallMicros));
-            kept.set(null);
-            return built;
+            return whileOpen(() -> replaceFiles(claim, self, groups, wallMicros));
         } catch (LogException | IllegalStateException | OutOfMemoryError e) {
             groups.clear();
             leaveStore(claim, self.node());
@@ -297,12 +312,10 @@ final class TransientStorage {
         FormerGroups.Copy copy = groups.store();
         ClusterRecord former = claim.former();
         try {
-            if (copy == null || former == null || copy.cluster() != former.cluster()) {
-                return "";
-            }
-            Parking.Log end = copy.end();
-            if (claim.replica() != null
-                    && !claim.prefers(new ClusterRecord.Saved("", copy.cluster(), end.term(), end.index()))) {
+            if (copy == null
+                    || former == null
+                    || copy.cluster() != former.cluster()
+                    || !copy.end().isAheadOf(storeOf(claim))) {
                 return "";
             }
             FrozenGroup state = copy.frozen();
@@ -311,8 +324,8 @@ final class TransientStorage {
             new GroupReplay(store, sessions).read(state.content(), state.index(), state.term());
             return saveFromHeap(new Backup(headOf(store, copy.cluster(), node), List.of(copy.frozen())))
                     ? ""
-                    : copy.origin() + " may have most of the store, and neither that disk nor the arbiter takes"
-                            + " writes: repair either, or stop that node to give its store up";
+                    : copy.origin() + " has more of the store, and the arbiter takes no backup of it: repair"
+                            + " the arbiter, or stop that node to give its store up";
         } finally {
             groups.dropStore();
         }
@@ -362,15 +375,24 @@ final class TransientStorage {
         }
     }
 
-    void keep(CompletionStage<Backup> running) {
-        kept.set(running);
+    /** Saves the state of running replicas, whose log of the store ends there. */
+    boolean saveRunning(Backup all, Parking.Log end) {
+        boolean isSaved = saveFromHeap(all);
+        left = isSaved ? end : left;
+        return isSaved;
     }
 
-    /** Saves what {@link #keep} was given, unless the claim has built its cluster since. */
-    void saveKept() {
-        CompletionStage<Backup> running = kept.getAndSet(null);
-        if (running != null) {
-            running.thenAccept(this::saveFromHeap);
+    /** Returns once the disk has taken or refused a write. */
+    void awaitDisk() {
+        Path folder = directory.folder();
+        if (folder != null) {
+            Path name = folder.resolve(".probe-" + UUID.randomUUID());
+            try (FileChannel file = FileChannel.open(name, CREATE_NEW, WRITE, DELETE_ON_CLOSE)) {
+                file.write(ByteBuffer.allocate(1));
+                file.force(true);
+            } catch (IOException reportedByTheClaim) {
+                // The disk does not hang.
+            }
         }
     }
 
@@ -445,8 +467,8 @@ final class TransientStorage {
         }
     }
 
-    /** Saves a state that is in no log of this node. Returns whether that has worked. */
-    boolean saveFromHeap(Backup all) {
+    /** Returns whether that has worked. */
+    private boolean saveFromHeap(Backup all) {
         try {
             return saveForNext(all);
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -1,6 +1,5 @@
 package io.murmuration.consensus.internal.node;
 
-import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationSettings;
@@ -17,7 +16,6 @@ import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
-import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.life.LifeSettings;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.NodeLife;
@@ -66,6 +64,8 @@ final class VoterNode implements NodeProcess {
     private final @Nullable TransientBackups backups;
 
     private @Nullable ReplicaHost hosts;
+    private @Nullable StoreSaver saver;
+    private boolean isPauseWanted;
     private boolean hasJoined;
 
     /** @param place null if the node has no arbiter */
@@ -115,61 +115,44 @@ final class VoterNode implements NodeProcess {
                 : new BackupFolder(Path.of(wanted.dir()), cluster, wanted.keep()).latest();
     }
 
-    CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into) {
-        CompletableFuture<Boolean> given = new CompletableFuture<>();
-        if (hosts != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
-            giveIfDiskWaits(hosts, into).whenComplete((done, failure) -> {
-                if (failure == null) {
-                    given.complete(true);
-                } else {
-                    given.completeExceptionally(new IllegalStateException(
-                            "its disk takes no writes, and it can neither save nor copy its store: to give that up,"
-                                    + " stop the node (" + GroupClient.causeOf(failure) + ")"));
-                }
-            });
-            hosts.groups.pause();
-        } else {
-            given.complete(true);
-        }
-        // The other node waits only so long for an answer. After a refusal, it asks again.
-        after(SAVING, () -> given.completeExceptionally(new IllegalStateException("it is still writing a backup")));
+    CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into, boolean withStore) {
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        awaitPause(closed);
+        if (saver != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
+            CompletionStage<?> offered =
+                    arbiter == null ? CompletableFuture.completedStage(true) : saver.offer(into, withStore);
+            CompletableFuture<?> inTime = offered.toCompletableFuture().copy();
+            isPauseWanted = true;
+            // The other node waits only so long for an answer. After a refusal, it asks again.
+            after(
+                    SAVING,
+                    () -> inTime.completeExceptionally(new IllegalStateException("it is still writing a backup")));
+            inTime.whenCompleteAsync(
+                    (done, failure) -> {
+                        if (failure != null) {
+                            closed.completeExceptionally(failure);
+                        } else if (!isPauseWanted) {
+                            closed.completeExceptionally(new IllegalStateException("its groups run again"));
+                        } else {
+                            if (hosts != null) {
+                                hosts.groups.pause();
+                            }
+                            awaitPause(closed);
+                        }
+                    },
+                    node);
+        } else {
+            awaitPause(closed);
+        }
+        Executor aside = node.getContext().getSystem().dispatchers().lookup(Aside.WORK);
         return closed.thenApplyAsync(
-                        now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)), aside())
-                .thenCombine(given, (unreadable, done) -> unreadable);
+                now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)), aside);
     }
 
-    private Executor aside() {
-        return node.getContext().getSystem().dispatchers().lookup(Aside.WORK);
-    }
-
-    /**
-     * A replica whose disk is full or hangs cannot build the next cluster, but may have the newest
-     * writes. So it puts them into a backup (A-8). If that fails, it offers them as a copy, which
-     * takes more heap.
-     */
-    private CompletionStage<?> giveIfDiskWaits(ReplicaHost running, ReadLogs into) {
-        HostedReplica store = running.hosted(Coordination.STORE);
-        if (store == null || !store.diskFull || arbiter == null) {
-            return CompletableFuture.completedStage(true);
+    void resumeGroups() {
+        isPauseWanted = false;
+        if (hosts != null) {
+            hosts.groups.resume();
         }
-        CompletionStage<Boolean> saving = store.saving;
-        if (saving == null) {
-            saving = running.backupOfRunning(store)
-                    // A replica without a whole state has nothing to give.
-                    .handleAsync((all, none) -> all == null || storage.saveFromHeap(all), aside());
-            store.saving = saving;
-        }
-        return saving.thenComposeAsync(
-                isSaved -> {
-                    if (isSaved) {
-                        return CompletableFuture.completedStage(null);
-                    }
-                    store.saving = null;
-                    return running.backupOfRunning(store).thenAcceptAsync(into::addAll, aside());
-                },
-                node);
     }
 
     private void awaitPause(CompletableFuture<Boolean> closed) {
@@ -309,7 +292,11 @@ final class VoterNode implements NodeProcess {
         if (settings.isTransient()) {
             created.tree().whenWanted(() -> node.execute(life::changed));
         }
-        return new ActorReplicas(node, created, arbiter, () -> hosts = null);
+        saver = new StoreSaver(node, created, storage);
+        return new ActorReplicas(node, created, arbiter, saver, () -> {
+            hosts = null;
+            saver = null;
+        });
     }
 
     @Override

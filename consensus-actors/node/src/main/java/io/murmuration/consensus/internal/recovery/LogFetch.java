@@ -30,15 +30,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gets the most advanced log of each group of an application from the other nodes, for the next
- * cluster. It asks all of them for their {@link LogOffer}, and copies one log of each group. Only
- * the node's actor uses it.
+ * cluster. It asks all of them for their {@link LogOffer}, and copies one log of each group. The
+ * node with most of the store saves that, if this one has less. Only the node's actor uses it.
  */
 public final class LogFetch {
 
     /**
      * The result of a fetch.
      *
-     * @param groups with the store if a node can write that neither to its disk nor to the arbiter
+     * @param groups with the store if a node has failed to put that into a backup
      * @param lacking why a better log has not arrived; empty if none is known
      * @param isReachable whether that log is on a node that answers, so that no claim may drop it
      */
@@ -100,6 +100,12 @@ public final class LogFetch {
     /** Why offers lack a log. A failing disk gets as much time as a silent node. */
     private final Map<Source, String> unreadable = new LinkedHashMap<>();
 
+    /** The ends of the other nodes' logs of the store, in the newest cluster. */
+    private final Map<Source, Parking.Log> stores = new LinkedHashMap<>();
+
+    /** The end of the best one that this node or the arbiter has; null if it wants none. */
+    private Parking.@Nullable Log store;
+
     /** Since when nothing else is left to copy; null before that. */
     private @Nullable Long retriedNanos;
 
@@ -122,7 +128,9 @@ public final class LogFetch {
         rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
     }
 
-    void start() {
+    /** @param own how much of the store this node has; null if it takes no other */
+    void start(Parking.@Nullable Log own) {
+        store = own;
         askNewMembers();
         // The timer must not keep the copies in the heap.
         List<String> slow = awaited;
@@ -169,21 +177,23 @@ public final class LogFetch {
     private void askForOffers(DiscoveredNode node, Duration within) {
         for (long cluster : groups.clusters()) {
             awaited.add(node.name());
-            askForOffer(node, cluster, within, replicas.nowNanos());
+            askForOffer(new Source(node, cluster), 0, within, replicas.nowNanos());
         }
     }
 
-    private void askForOffer(DiscoveredNode node, long cluster, Duration within, long startNanos) {
-        ask(node, cluster, 0, within, answer -> {
+    private void askForOffer(Source from, int part, Duration within, long startNanos) {
+        DiscoveredNode node = from.node();
+        ask(node, from.cluster(), part, within, answer -> {
             // A node that has answered before may be restarting.
             boolean isExpected = within.equals(ANSWER)
                     || asked.getOrDefault(node.name(), false)
                     || members.isHeard().test(node);
             long patienceNanos = answer != null ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
             if (answer != null && answer.length > 0) {
-                addRows(node, cluster, ByteBuffer.wrap(answer));
+                addRows(node, from.cluster(), ByteBuffer.wrap(answer));
+                store = part == LogOffer.WITH_STORE ? stores.getOrDefault(from, store) : store;
             } else if (obstacle.isEmpty() && replicas.nowNanos() - startNanos < patienceNanos) {
-                replicas.after(PAUSE, () -> askForOffer(node, cluster, answer == null ? within : ANSWER, startNanos));
+                replicas.after(PAUSE, () -> askForOffer(from, part, answer == null ? within : ANSWER, startNanos));
                 return;
             } else {
                 LOG.warn("a node has given no logs of groups to the next cluster: node={}", node.name());
@@ -204,6 +214,10 @@ public final class LogFetch {
         } else {
             unreadable.remove(new Source(node, cluster));
         }
+        Parking.Log ofStore = new Parking.Log(0, in.getLong(), in.getLong(), List.of());
+        if (cluster == groups.clusters().get(0)) {
+            stores.put(new Source(node, cluster), ofStore);
+        }
         for (int first = 1; in.hasRemaining(); ) {
             byte[] name = new byte[in.get()];
             in.get(name);
@@ -218,7 +232,7 @@ public final class LogFetch {
     }
 
     private void copyNext() {
-        if (!awaited.isEmpty()) {
+        if (!awaited.isEmpty() || asksForStore()) {
             return;
         }
         rows.removeIf(row -> !groups.lacks(row.copy()));
@@ -236,6 +250,27 @@ public final class LogFetch {
                     next.parts());
             copy(next);
         }
+    }
+
+    /** Such a node may still wait for its own turn, or may have returned during this claim. */
+    private boolean asksForStore() {
+        Parking.Log own = store;
+        Source best = stores.entrySet().stream()
+                .filter(each ->
+                        own != null && obstacle.isEmpty() && each.getValue().isAheadOf(own))
+                .reduce((one, other) -> other.getValue().isAheadOf(one.getValue()) ? other : one)
+                .map(Map.Entry::getKey)
+                .orElse(null);
+        if (best == null) {
+            return false;
+        }
+        LOG.info(
+                "the next cluster waits for a node with more of the store: node={}",
+                best.node().name());
+        stores.remove(best);
+        awaited.add(best.node().name());
+        askForOffer(best, LogOffer.WITH_STORE, ANSWER, replicas.nowNanos());
+        return true;
     }
 
     private void finishOrRetry() {
@@ -269,7 +304,7 @@ public final class LogFetch {
     private void retry() {
         for (Source each : List.copyOf(unreadable.keySet())) {
             awaited.add(each.node().name());
-            askForOffer(each.node(), each.cluster(), ANSWER, replicas.nowNanos());
+            askForOffer(each, 0, ANSWER, replicas.nowNanos());
         }
     }
 
@@ -327,7 +362,7 @@ public final class LogFetch {
             obstacle = isNeedless.getAsBoolean() ? "the logs are no longer needed" : obstacle;
             next.accept(body);
         };
-        if (present.isEmpty() && part == 0) {
+        if (present.isEmpty() && part <= 0) {
             // Another node may have its address by now, and an offer does not name its node.
             replicas.after(PAUSE, () -> answered.accept(null));
             return;
@@ -336,7 +371,7 @@ public final class LogFetch {
         replicas.ask(List.of(endpoint), id -> new Request.CopyState(id, index, part), within, replies -> {
             CoordinationException refusal = replies.failures().get(endpoint);
             if (refusal != null && refusal.reason() == Reason.CHANGE_REFUSED) {
-                obstacle = node.name() + " cannot read the logs of its groups (" + refusal.getMessage() + ")";
+                obstacle = node.name() + " cannot give its logs (" + refusal.getMessage() + ")";
             }
             answered.accept(replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null);
         });

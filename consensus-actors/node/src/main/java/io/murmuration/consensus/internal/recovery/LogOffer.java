@@ -24,17 +24,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives the logs of this node's groups of applications to a node that builds the next cluster,
  * which asks with a {@link LogFetch}. The groups pause meanwhile, so that they acknowledge nothing
- * that the copy lacks. The store is among them if the node can write it nowhere. Only the node's
+ * that the copy lacks. The store goes into a backup, or is among them if that fails. Only the node's
  * actor uses it.
  *
  * <pre>
- *   request   CopyState for the store: the cluster and 0, or the id of the offer and a part from 1
- *   answer    for 0: empty while the logs are read, and then 8 id, 4 length,
- *             why a log is unreadable, and a row for each log
+ *   request   CopyState for the store: the cluster and 0, the cluster and -1 to get the store
+ *             too, or the id of the offer and a part from 1
+ *   answer    for 0 and -1: empty while the logs are read, and then 8 id, 4 length, why a log is
+ *             unreadable, 8 last term and 8 last index of the store, and a row for each log
  *   row       1 length, name   8 index   8 term   8 version   8 replica   8 last index   4 parts
  * </pre>
  */
 final class LogOffer {
+
+    static final int WITH_STORE = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogOffer.class);
     private static final int ROW_BYTES = 1 + 5 * Long.BYTES + Integer.BYTES;
@@ -59,27 +62,27 @@ final class LogOffer {
         private @Nullable CompletableFuture<String> reading;
 
         private long beganNanos;
+        private boolean withStore;
 
         Offer(long cluster) {
             this.cluster = cluster;
         }
 
-        /** Returns the answer for 0. */
-        byte[] list() {
-            if (reading == null) {
+        /** Returns the answer for 0 and -1. */
+        byte[] list(boolean asksForStore) {
+            if (reading == null || (asksForStore && !withStore)) {
+                withStore |= asksForStore;
                 beganNanos = askedNanos;
-                reading = node.pauseAndReadGroups(cluster, logs).toCompletableFuture();
+                reading = node.pauseAndReadGroups(cluster, logs, withStore).toCompletableFuture();
             }
             if (!reading.isDone()) {
-                return askedNanos - beganNanos < READ_NANOS
-                        ? new byte[0]
-                        : rows(id, logs.all(), "a read has not ended");
+                return askedNanos - beganNanos < READ_NANOS ? new byte[0] : rows(id, logs, "a read has not ended");
             }
             String unreadable = reading.join();
             if (!unreadable.isEmpty()) {
                 reading = null;
             }
-            return rows(id, logs.all(), unreadable);
+            return rows(id, logs, unreadable);
         }
 
         /** Returns the parts of the copies, from 1; null beyond them. */
@@ -118,8 +121,8 @@ final class LogOffer {
     Response answer(Request.CopyState request) {
         askedNanos = replicas.nowNanos();
         try {
-            byte[] part = request.offset() == 0
-                    ? offerOf(request.index()).list()
+            byte[] part = request.offset() <= 0
+                    ? offerOf(request.index()).list(request.offset() == WITH_STORE)
                     : offers.values().stream()
                             .filter(each -> each.id == request.index())
                             .findAny()
@@ -192,9 +195,10 @@ final class LogOffer {
         }
     }
 
-    private static byte[] rows(long id, List<Copy> copies, String unreadable) {
+    private static byte[] rows(long id, ReadLogs logs, String unreadable) {
+        List<Copy> copies = logs.all();
         byte[] why = unreadable.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer rows = ByteBuffer.allocate(Long.BYTES
+        ByteBuffer rows = ByteBuffer.allocate(3 * Long.BYTES
                         + Integer.BYTES
                         + why.length
                         + copies.stream()
@@ -202,7 +206,9 @@ final class LogOffer {
                                 .sum())
                 .putLong(id)
                 .putInt(why.length)
-                .put(why);
+                .put(why)
+                .putLong(logs.store().term())
+                .putLong(logs.store().index());
         for (Copy each : copies) {
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))

@@ -14,6 +14,7 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
@@ -93,8 +94,10 @@ public final class NodeRecovery {
         /**
          * Stops the groups of applications in that cluster, and reads the node's logs of them.
          * Completes with the reason why one is unreadable; empty if none is.
+         *
+         * @param withStore whether to put the store into a backup, or else among those logs
          */
-        CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into);
+        CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, boolean withStore);
 
         void resumeGroups();
 
@@ -179,8 +182,16 @@ public final class NodeRecovery {
         offer = new LogOffer(node, replicas, () -> participation.isHeld(replicas.nowNanos()));
     }
 
-    /** Runs a {@link LogFetch} among the live members. */
-    public void fetchLogs(List<Long> clusters, BooleanSupplier isNeedless, Consumer<LogFetch.Result> then) {
+    /**
+     * Runs a {@link LogFetch} among the live members.
+     *
+     * @param store as for {@link LogFetch#start}
+     */
+    public void fetchLogs(
+            List<Long> clusters,
+            Parking.@Nullable Log store,
+            BooleanSupplier isNeedless,
+            Consumer<LogFetch.Result> then) {
         Supplier<List<DiscoveredNode>> others = () -> node.fleet().instances().stream()
                 .filter(each -> each.member().isLive())
                 .map(each -> new DiscoveredNode(each.name(), each.advertisement()))
@@ -205,7 +216,7 @@ public final class NodeRecovery {
                         then.accept(fetched);
                     }
                 })
-                .start();
+                .start(store);
     }
 
     private List<String> restarting() {
@@ -608,7 +619,10 @@ public final class NodeRecovery {
             }
         };
         node.stopReplicas(() -> fetchLogs(
-                lineageOf(former, directory), () -> false, fetched -> aside.execute(() -> recover.accept(fetched))));
+                lineageOf(former, directory),
+                null,
+                () -> false,
+                fetched -> aside.execute(() -> recover.accept(fetched))));
     }
 
     /** Returns a cluster, and the last two that it continues and this node has had a log of. */

@@ -62,7 +62,10 @@ record Replicas(GroupClient store, Executor node) {
                     answers.add(new Survey.Answer(endpoint, group.status()));
                 }
             });
-            return new Survey(answers, hanging());
+            List<String> silent = new ArrayList<>(failures.keySet());
+            silent.removeAll(full());
+            silent.removeAll(hanging());
+            return new Survey(answers, hanging(), silent);
         }
     }
 

@@ -133,7 +133,7 @@ class TransientStorageTest {
 
     @Test
     void aClaimWaitsForRoomInTheArbiterOnlyIfACopyHasMoreOfTheStore() throws IOException {
-        assertThat(claimBesideCopy(4)).hasMessageStartingWith("b may have most of the store");
+        assertThat(claimBesideCopy(4)).hasMessageStartingWith("b has more of the store");
         assertThat(claimBesideCopy(6)).isNull();
     }
 

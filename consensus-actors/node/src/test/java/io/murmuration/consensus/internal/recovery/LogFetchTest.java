@@ -50,7 +50,7 @@ class LogFetchTest {
     private void startWithoutAnswer(List<String> restarting) {
         Replicas replicas = new Replicas(new GroupClient(1, sent::add, Duration.ofSeconds(1), timing), Runnable::run);
         LogFetch.Members members = new LogFetch.Members(() -> others, any -> isHeard, () -> restarting);
-        new LogFetch(replicas, new FormerGroups(List.of(7L), null), members, () -> false, results::add).start();
+        new LogFetch(replicas, new FormerGroups(List.of(7L), null), members, () -> false, results::add).start(null);
         ((ClientActor.Call) sent.remove()).answer().completeExceptionally(new TimeoutException());
     }
 

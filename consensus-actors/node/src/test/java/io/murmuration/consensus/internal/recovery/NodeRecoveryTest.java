@@ -97,7 +97,7 @@ class NodeRecoveryTest {
     @Test
     void anOfferReportsAnUnreadableLogUntilItIsRepaired() {
         unreadable = "a read error";
-        assertThat(copy(CLUSTER, 0)).asString().endsWith(unreadable);
+        assertThat(copy(CLUSTER, 0)).asString().contains(unreadable);
 
         unreadable = "";
 
@@ -169,7 +169,7 @@ class NodeRecoveryTest {
         }
 
         @Override
-        public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into) {
+        public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, boolean withStore) {
             readable.forEach(each -> into.add(each.name(), each));
             readable.clear();
             return CompletableFuture.completedStage(unreadable);

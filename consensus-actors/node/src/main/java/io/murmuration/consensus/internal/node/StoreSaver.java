@@ -1,0 +1,162 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.internal.backup.ReadLogs;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.transport.Aside;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves the state of running replicas for the next cluster, without their disk (A-8). Only the
+ * node's actor uses it.
+ */
+final class StoreSaver {
+
+    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration CATCHING_UP = Duration.ofMillis(200);
+    private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final CoordinationActor node;
+    private final ReplicaHost host;
+    private final TransientStorage storage;
+    private final Timing timing;
+    private final Executor aside;
+
+    /** The last try, and where the log of the store ended then. */
+    private CompletableFuture<Boolean> saving = CompletableFuture.completedFuture(false);
+
+    private Parking.Log end = Parking.Log.NONE;
+    private long retryNanos;
+
+    /** A write to the disk, since a backup of that log has failed. */
+    private @Nullable CompletableFuture<?> probe;
+
+    StoreSaver(CoordinationActor node, ReplicaHost host, TransientStorage storage) {
+        this.node = node;
+        this.host = host;
+        this.storage = storage;
+        timing = Timing.of(node.getContext().getSystem());
+        aside = node.getContext().getSystem().dispatchers().lookup(Aside.WORK);
+    }
+
+    /**
+     * A disk may show only in a claim that it hangs. So the replicas run until the arbiter has their
+     * state. A full arbiter must not stop the claim, so a disk that works will do too.
+     */
+    boolean mayClose(ReplicaFacts store) {
+        if (!endOf(store).equals(end)) {
+            save(endOf(store));
+            return false;
+        } else if (!saving.isDone() || saving.join()) {
+            return saving.isDone();
+        }
+        if (probe == null) {
+            probe = CompletableFuture.runAsync(storage::awaitDisk, aside);
+        } else if (probe.isDone()) {
+            return true;
+        } else if (timing.nowNanos() - retryNanos >= 0) {
+            save(end);
+        }
+        return false;
+    }
+
+    /**
+     * Tells a claimant where the log of the store ends, and gives it that store if it asks. A
+     * replica whose disk is full or hangs saves it at once, as its groups may never open again.
+     */
+    CompletionStage<?> offer(ReadLogs into, boolean isAsked) {
+        HostedReplica store = host.hosted(Coordination.STORE);
+        if (store == null || (store.hasFailed && !store.diskFull)) {
+            return CompletableFuture.completedStage(true);
+        }
+        return inspect(store)
+                .thenComposeAsync(
+                        facts -> {
+                            // Without a snapshot, it has nothing yet.
+                            if (facts == null || facts.appliedIndex() == 0) {
+                                return CompletableFuture.completedStage(null);
+                            }
+                            into.storeEnds(endOf(facts));
+                            if (isAsked) {
+                                return give(endOf(facts), into);
+                            }
+                            return store.diskFull
+                                    ? save(endOf(facts)).thenAccept(isSaved -> {})
+                                    : CompletableFuture.completedStage(null);
+                        },
+                        node);
+    }
+
+    /** A copy takes more heap than a backup, so it comes second. */
+    private CompletionStage<Void> give(Parking.Log log, ReadLogs into) {
+        return save(log)
+                .thenComposeAsync(
+                        isSaved -> isSaved
+                                ? CompletableFuture.<Void>completedStage(null)
+                                : whenCaughtUp(-1).thenAcceptAsync(into::addAll, aside),
+                        node)
+                .exceptionally(failure -> {
+                    throw new IllegalStateException("it can neither save nor copy its store: to give that up, stop"
+                            + " the node (" + GroupClient.causeOf(failure).getMessage() + ")");
+                });
+    }
+
+    private CompletionStage<Boolean> save(Parking.Log log) {
+        if (saving.isDone() && !(saving.join() && log.equals(end))) {
+            probe = log.equals(end) ? probe : null;
+            end = log;
+            saving = whenCaughtUp(-1)
+                    .thenApplyAsync(all -> storage.saveRunning(all, log), aside)
+                    .handleAsync(
+                            (isSaved, failure) -> {
+                                retryNanos = timing.nowNanos() + RETRY_NANOS;
+                                return failure == null && isSaved;
+                            },
+                            node)
+                    .toCompletableFuture();
+        }
+        return saving;
+    }
+
+    /** After a restart, a replica may have more entries to apply than a backup takes. */
+    private CompletionStage<Backup> whenCaughtUp(long applied) {
+        HostedReplica store = host.hosted(Coordination.STORE);
+        if (store == null) {
+            return CompletableFuture.failedStage(new IllegalStateException("its replica has stopped"));
+        }
+        return inspect(store)
+                .thenComposeAsync(
+                        facts -> {
+                            if (facts == null || !host.isRunning()) {
+                                throw new IllegalStateException("its replica does not answer");
+                            } else if (facts.appliedIndex() == facts.lastIndex() || facts.appliedIndex() == applied) {
+                                return host.backupOfRunning(store, timing);
+                            }
+                            CompletableFuture<Long> later = new CompletableFuture<>();
+                            node.after(CATCHING_UP, () -> later.complete(facts.appliedIndex()));
+                            return later.thenComposeAsync(this::whenCaughtUp, node);
+                        },
+                        node);
+    }
+
+    /** Completes with null if the replica has ended, or is held up. */
+    private CompletionStage<@Nullable ReplicaFacts> inspect(HostedReplica store) {
+        CompletableFuture<ReplicaFacts> facts = new CompletableFuture<>();
+        store.actor.tell(new RaftActor.Inspect(facts));
+        timing.after(ANSWER, () -> facts.cancel(false));
+        return facts.handle((answer, failure) -> answer);
+    }
+
+    private static Parking.Log endOf(ReplicaFacts store) {
+        return new Parking.Log(store.replica(), store.lastTerm(), store.lastIndex(), List.of());
+    }
+}
