@@ -74,7 +74,7 @@ public final class GroupImage {
 
     /** Returns a state with the entries that follow it in a log. */
     static FrozenGroup withEntries(FrozenGroup state, LogStore log) {
-        List<byte[]> entries = new ArrayList<>();
+        List<Entry> entries = new ArrayList<>();
         long term = state.term();
         long next = state.index() + 1;
         long room = MOST_ENTRY_BYTES;
@@ -83,7 +83,7 @@ public final class GroupImage {
             List<Entry> page = log.entries(next, log.lastIndex() + 1, room);
             follows = !page.isEmpty();
             for (Entry each : page) {
-                entries.add(encode(each));
+                entries.add(each);
                 term = each.term();
                 room -= each.sizeBytes();
                 next++;
@@ -92,11 +92,30 @@ public final class GroupImage {
         if (entries.isEmpty()) {
             return state;
         }
-        Chunks rest = GroupSnapshot.sections(() -> null, chunks(entries));
-        return new FrozenGroup(state.group(), state.index(), term, state.version(), () -> {
-            byte[] part = state.content().next();
+        Chunks content = state.group().equals(GroupSettings.STORE)
+                ? ofStore(state.content(), entries)
+                : ofGroup(state.content(), entries);
+        return new FrozenGroup(state.group(), state.index(), term, state.version(), content);
+    }
+
+    private static Chunks ofStore(Chunks snapshot, List<Entry> entries) {
+        Chunks rest = GroupSnapshot.sections(
+                () -> null, chunks(entries.stream().map(GroupImage::encode).toList()));
+        return () -> {
+            byte[] part = snapshot.next();
             return part == null ? rest.next() : part;
-        });
+        };
+    }
+
+    /** The application gives its snapshot, or fails to, only when the content is read. */
+    private static Chunks ofGroup(Chunks snapshot, List<Entry> entries) {
+        List<Chunks> content = new ArrayList<>();
+        return () -> {
+            if (content.isEmpty()) {
+                content.add(new GroupImage(snapshot).content(entries.iterator()));
+            }
+            return content.get(0).next();
+        };
     }
 
     /** A change of the voters becomes an empty entry. */

@@ -356,6 +356,42 @@ final class GroupRun {
         assertThat(platform.await(first.coordination.kv().get("kept"))).isPresent();
     }
 
+    /** The survivor cannot tell that its answer was lost, so its last entry may be committed. */
+    void failBeforeApplying() throws ReflectiveOperationException {
+        List<Instance> lost = threeVoters();
+        lost.forEach(this::run);
+        platform.pass(UNTIL_GIVEN);
+        Instance leader = lost.stream()
+                .filter(each -> ofGroup(each).role().equals("leader"))
+                .findAny()
+                .orElseThrow();
+        write(leader);
+        List<Instance> followers = lost.stream().filter(each -> each != leader).toList();
+        followers.forEach(each -> platform.links.cutOneWay(each.number, leader.number));
+        leader.coordination.ask(Memo.REPLICATED).apply("" + ++written);
+        platform.pass(Duration.ofMillis(50));
+        Instance survivor = followers.get(random.nextInt(2));
+        lost.remove(survivor);
+        platform.crash(lost);
+        assertThat(ofGroup(survivor).lastIndex())
+                .isGreaterThan(ofGroup(survivor).appliedIndex());
+        acknowledged = written;
+        ReadErrors.in(survivor.disk, "store");
+        ReadErrors.in(survivor.disk, "memo");
+        Instance sound = platform.launch(1, "").get(0);
+        run(sound);
+        platform.pass(Duration.ofMinutes(3));
+        platform.await("the group answers", () -> reads(sound));
+    }
+
+    private GroupStatus ofGroup(Instance at) {
+        return platform.await(at.coordination.stats()).replicas().stream()
+                .map(each -> each.status())
+                .filter(each -> each.group().equals(Memo.REPLICATED.name()))
+                .findAny()
+                .orElseThrow();
+    }
+
     /** The survivor notices nothing of its disk before its claim closes the logs. */
     void failInClaim() throws ReflectiveOperationException {
         List<Instance> lost = threeVoters();

@@ -216,6 +216,12 @@ class GroupsSimulationTest {
         play(seed, withQuickClaims(), false, GroupRun::failInClaim);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void thatStateHasTheEntriesThatAGroupHasNotApplied(long seed) {
+        play(seed, withQuickClaims(), false, GroupRun::failBeforeApplying);
+    }
+
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }

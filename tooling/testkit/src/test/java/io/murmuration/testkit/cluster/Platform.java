@@ -77,7 +77,7 @@ final class Platform implements AutoCloseable {
     boolean startsConsensus = true;
 
     private final VirtualTimeLoop loop = new VirtualTimeLoop();
-    private final Links links = new Links();
+    final Links links = new Links();
     private final Time time = new Time(loop);
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<Instance> all = new ArrayList<>();
