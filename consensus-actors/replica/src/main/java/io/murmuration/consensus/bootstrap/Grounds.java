@@ -72,7 +72,7 @@ final class Grounds {
         if (hasRestartingVoter(seen)) {
             undeclaredNanos = now;
         }
-        awaitLogs(seen, Objects.requireNonNullElse(seeds, List.of()), now);
+        awaitLogs(seen.fleet(), Objects.requireNonNullElse(seeds, List.of()), now);
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
@@ -258,10 +258,10 @@ final class Grounds {
      * A silent instance may be a learner with more of the store than this node, or with the only
      * log of an application's group. Once it is back, its replica needs a moment to answer.
      */
-    private void awaitLogs(Situation seen, List<Address> seeds, long now) {
+    private void awaitLogs(Fleet fleet, List<Address> seeds, long now) {
         ClusterRecord record = calls.record();
         for (Address seed : seeds) {
-            if (record != null && mayHaveLogs(seed, record.cluster, seen)) {
+            if (record != null && mayHaveLogs(seed, record.cluster, fleet)) {
                 awaited = seed;
                 awaitedNanos = now;
                 return;
@@ -272,8 +272,7 @@ final class Grounds {
         }
     }
 
-    private static boolean mayHaveLogs(Address seed, long cluster, Situation seen) {
-        Fleet fleet = seen.fleet();
+    private static boolean mayHaveLogs(Address seed, long cluster, Fleet fleet) {
         List<Instance> there = fleet.instances().stream()
                 .filter(each -> seed.isSameAs(each.member().address()))
                 .toList();
@@ -282,15 +281,8 @@ final class Grounds {
             return fleet.clients().stream().noneMatch(seed::isSameAs);
         }
         // A single survivor only suspects the others.
-        return there.stream().noneMatch(each -> each.member().state() == MemberState.ALIVE && !opensLog(each, seen))
+        return there.stream().noneMatch(each -> each.member().state() == MemberState.ALIVE)
                 && there.stream().anyMatch(each -> each.member().state() != MemberState.LEFT && each.holds(cluster));
-    }
-
-    /** An instance advertises its replica before that can answer. */
-    private static boolean opensLog(Instance member, Situation seen) {
-        return member.isEligible()
-                && member.advertisement().replicaId() != 0
-                && seen.survey().silent().contains(member.advertisement().endpoint());
     }
 
     /** A node that is cut off goes on taking the others for live members. */

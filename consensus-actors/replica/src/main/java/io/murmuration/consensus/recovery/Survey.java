@@ -14,9 +14,8 @@ import java.util.stream.Stream;
  *
  * @param answers one for each endpoint that has answered
  * @param hanging the endpoints whose replicas have refused, as their disks hang
- * @param silent the endpoints that were asked in vain, and have not blamed their disks
  */
-public record Survey(List<Answer> answers, List<String> hanging, List<String> silent) {
+public record Survey(List<Answer> answers, List<String> hanging) {
 
     /** Raft's order of logs. Among equal logs, every node chooses the same. */
     private static final Comparator<GroupStatus> BY_LOG = Comparator.<GroupStatus>comparingLong(
@@ -28,11 +27,10 @@ public record Survey(List<Answer> answers, List<String> hanging, List<String> si
     public Survey {
         answers = List.copyOf(answers);
         hanging = List.copyOf(hanging);
-        silent = List.copyOf(silent);
     }
 
     public Survey(List<Answer> answers) {
-        this(answers, List.of(), List.of());
+        this(answers, List.of());
     }
 
     /** The status of the replica at an endpoint. */

@@ -87,7 +87,7 @@ class GroundsTest {
         findExpiredRecord();
         assertThat(whyNot(0, OWN)).isEmpty();
 
-        survey = new Survey(List.of(), List.of("b:1"), List.of());
+        survey = new Survey(List.of(), List.of("b:1"));
 
         assertThat(whyNot(0, OWN)).contains("the replica at b:1, whose disk hangs");
 
@@ -118,20 +118,6 @@ class GroundsTest {
         calls.read(120 * SECOND);
         calls.found("v", calls.record(), 120 * SECOND);
         assertThat(whyNot(120 * SECOND, OWN, OTHER)).isEmpty();
-    }
-
-    @Test
-    void aLiveInstanceDelaysAClaimUntilItHasOpenedItsLog() {
-        grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 120 * SECOND, 0), calls);
-        findExpiredRecord();
-        others = List.of(other(MemberState.ALIVE, 9));
-        survey = new Survey(List.of(), List.of(), List.of("b:1"));
-        assertThat(whyNot(0, OWN, OTHER)).contains("may have logs");
-        assertThat(whyNot(50 * SECOND, OWN, OTHER)).contains("may have logs");
-
-        survey = new Survey(List.of());
-
-        assertThat(whyNot(56 * SECOND, OWN, OTHER)).isEmpty();
     }
 
     @Test

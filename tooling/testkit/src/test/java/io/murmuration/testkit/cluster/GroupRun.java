@@ -251,13 +251,16 @@ final class GroupRun {
         fillDisks(() -> "");
     }
 
-    /** The first instances reach the arbiter through a link, which then breaks. */
+    /** The first instances reach the arbiter through a link, which then breaks or leads elsewhere. */
     void fillDisksAndBreak(Path link) throws IOException {
         Path arbiter = link.toRealPath();
         fillDisks(() -> {
             try {
                 Files.delete(link);
-                Files.createFile(link);
+                story.add(
+                        random.nextBoolean()
+                                ? "break " + Files.createFile(link)
+                                : "unmount " + Files.createDirectory(link));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

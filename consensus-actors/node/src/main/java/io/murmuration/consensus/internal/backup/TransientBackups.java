@@ -508,6 +508,10 @@ public final class TransientBackups {
         }
     }
 
+    public boolean hasRecord() throws IOException {
+        return recorded(0) != 0;
+    }
+
     private long recorded(long ifMissing) throws IOException {
         return arbiter.read(prefix() + "record")
                 .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())

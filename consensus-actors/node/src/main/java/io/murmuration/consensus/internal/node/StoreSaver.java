@@ -81,8 +81,7 @@ final class StoreSaver {
         return inspect(store)
                 .thenComposeAsync(
                         facts -> {
-                            // Without a snapshot, it has nothing yet.
-                            if (facts == null || facts.appliedIndex() == 0) {
+                            if (facts == null || facts.lastIndex() == 0) {
                                 return CompletableFuture.completedStage(null);
                             }
                             into.storeEnds(endOf(facts));

@@ -459,18 +459,22 @@ final class TransientStorage {
 
     /** The claim itself needs no such backup, so it goes on if the write hangs. */
     private boolean saveForNext(Backup store) {
+        return saveForNext(store, () -> true);
+    }
+
+    private boolean saveForNext(Backup store, Callable<Boolean> isWanted) {
         try {
-            return writer.await(
-                    () -> save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
+            return writer.await(() -> isWanted.call()
+                    && save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 
-    /** Returns whether that has worked. */
+    /** Returns whether a claimant finds it. None looks into a folder that has no record. */
     private boolean saveFromHeap(Backup all) {
         try {
-            return saveForNext(all);
+            return saveForNext(all, () -> watched().hasRecord());
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for the next cluster: reason={}", e.getMessage());
             return false;

@@ -4,6 +4,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
@@ -188,7 +189,7 @@ public final class LogFetch {
             boolean isExpected = within.equals(ANSWER)
                     || asked.getOrDefault(node.name(), false)
                     || members.isHeard().test(node);
-            long patienceNanos = answer != null ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
+            long patienceNanos = answer != null || mayOpenLog(node) ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
             if (answer != null && answer.length > 0) {
                 addRows(node, from.cluster(), ByteBuffer.wrap(answer));
                 store = part == LogOffer.WITH_STORE ? stores.getOrDefault(from, store) : store;
@@ -201,6 +202,15 @@ public final class LogFetch {
             awaited.remove(node.name());
             copyNext();
         });
+    }
+
+    /** A node names its replica, and answers, only once the log of the store is open. */
+    private boolean mayOpenLog(DiscoveredNode node) {
+        return members.others().get().stream()
+                .filter(each ->
+                        each.name().equals(node.name()) && members.isHeard().test(each))
+                .map(DiscoveredNode::nodeAdvertisement)
+                .anyMatch(now -> now.replicaId() == 0 && now.stage() == NodeAdvertisement.Stage.STAYING);
     }
 
     private void addRows(DiscoveredNode node, long cluster, ByteBuffer in) {

@@ -62,10 +62,7 @@ record Replicas(GroupClient store, Executor node) {
                     answers.add(new Survey.Answer(endpoint, group.status()));
                 }
             });
-            List<String> silent = new ArrayList<>(failures.keySet());
-            silent.removeAll(full());
-            silent.removeAll(hanging());
-            return new Survey(answers, hanging(), silent);
+            return new Survey(answers, hanging());
         }
     }
 

@@ -117,9 +117,10 @@ class TransientStorageTest {
                     }
                     return method.invoke(new FolderArbiter(folder), arguments);
                 });
+        TransientBackups backups = new TransientBackups(full, "shop", 2);
+        full.swap(backups.prefix() + "record", null, record);
         try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
-            TransientStorage storage = new TransientStorage(
-                    CoordinationSettings.defaults(), directory, new TransientBackups(full, "shop", 2), null);
+            TransientStorage storage = new TransientStorage(CoordinationSettings.defaults(), directory, backups, null);
             new TransientFounding(7, List.of(SELF), NOW_MICROS, null, false, QuietTimes.NONE)
                     .found(directory, storage.logs().settings(), SELF.replica(), true);
             FrozenGroup store =

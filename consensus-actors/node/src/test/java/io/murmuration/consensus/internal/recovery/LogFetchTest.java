@@ -77,6 +77,18 @@ class LogFetchTest {
     }
 
     @Test
+    void aLiveMemberThatNamesNoReplicaGetsTwoMinutesToOpenItsLog() {
+        startWithoutAnswer(List.of());
+
+        for (int second = 0; second < 200 && results.isEmpty(); second++) {
+            pass(1);
+            ((ClientActor.Call) sent.remove()).answer().completeExceptionally(new TimeoutException());
+        }
+
+        assertThat(Duration.ofNanos(nanos)).isEqualTo(Duration.ofMinutes(2));
+    }
+
+    @Test
     void aMemberThatHasDiedIsAwaitedButNotAskedAtItsOldAddress() {
         startWithoutAnswer(List.of());
         others = List.of();
