@@ -44,6 +44,9 @@ public final class BackupCollector {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration PATIENCE = Duration.ofSeconds(7);
 
+    /** Nothing shows whether an application's snapshot is slow, or its replica hangs. */
+    private static final Duration SNAPSHOT = Duration.ofSeconds(30);
+
     /**
      * The cluster and the node of a backup.
      *
@@ -182,7 +185,7 @@ public final class BackupCollector {
     private static CompletionStage<State> stateOf(HostedReplica group, Timing timing) {
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         group.actor.tell(new RaftActor.FreezeWithEntries(frozen));
-        timing.after(PATIENCE, () -> frozen.completeExceptionally(late()));
+        timing.after(SNAPSHOT, () -> frozen.completeExceptionally(late()));
         List<ReplicaSet> voters = List.of(group.configuration.voters());
         return frozen.thenApply(state -> State.of(
                         state, null, new Parking.Log(group.replica, state.term(), state.index(), voters), false))

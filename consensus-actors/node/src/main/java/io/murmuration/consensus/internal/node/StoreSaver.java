@@ -21,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreSaver {
 
+    /** What a backup has brought into the arbiter. */
+    private enum Saved {
+        NOTHING,
+        STORE,
+        ALL_GROUPS
+    }
+
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration CATCHING_UP = Duration.ofMillis(200);
     private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
@@ -32,13 +39,13 @@ final class StoreSaver {
     private final Executor aside;
 
     /** The last try, and where the log of the store ended then. */
-    private CompletableFuture<Boolean> saving = CompletableFuture.completedFuture(false);
+    private CompletableFuture<Saved> saving = CompletableFuture.completedFuture(Saved.NOTHING);
 
     private Parking.Log end = Parking.Log.NONE;
     private long retryNanos;
 
-    /** A write to the disk, since a backup of that log has failed. */
-    private @Nullable CompletableFuture<?> probe;
+    /** A write to the disk, since a backup of that log has lacked something. */
+    private @Nullable CompletableFuture<Boolean> probe;
 
     StoreSaver(CoordinationActor node, ReplicaHost host, TransientStorage storage) {
         this.node = node;
@@ -56,14 +63,15 @@ final class StoreSaver {
         if (!endOf(store).equals(end)) {
             save(endOf(store));
             return false;
-        } else if (!saving.isDone() || saving.join()) {
+        } else if (!saving.isDone() || saving.join() == Saved.ALL_GROUPS) {
             return saving.isDone();
         }
         if (probe == null) {
-            probe = CompletableFuture.runAsync(storage::awaitDisk, aside);
-        } else if (probe.isDone()) {
+            probe = CompletableFuture.supplyAsync(storage::takesWrite, aside);
+        } else if (probe.getNow(false)) {
             return true;
         } else if (timing.nowNanos() - retryNanos >= 0) {
+            probe = probe.isDone() ? null : probe;
             save(end);
         }
         return false;
@@ -89,7 +97,7 @@ final class StoreSaver {
                                 return give(endOf(facts), into);
                             }
                             return store.diskFull
-                                    ? save(endOf(facts)).thenAccept(isSaved -> {})
+                                    ? save(endOf(facts)).thenAccept(saved -> {})
                                     : CompletableFuture.completedStage(null);
                         },
                         node);
@@ -99,7 +107,7 @@ final class StoreSaver {
     private CompletionStage<Void> give(Parking.Log log, ReadLogs into) {
         return save(log)
                 .thenComposeAsync(
-                        isSaved -> isSaved
+                        saved -> saved != Saved.NOTHING
                                 ? CompletableFuture.<Void>completedStage(null)
                                 : whenCaughtUp(-1).thenAcceptAsync(into::addAll, aside),
                         node)
@@ -109,21 +117,30 @@ final class StoreSaver {
                 });
     }
 
-    private CompletionStage<Boolean> save(Parking.Log log) {
-        if (saving.isDone() && !(saving.join() && log.equals(end))) {
+    private CompletionStage<Saved> save(Parking.Log log) {
+        if (saving.isDone() && !(saving.join() == Saved.ALL_GROUPS && log.equals(end))) {
             probe = log.equals(end) ? probe : null;
             end = log;
+            List<String> groups =
+                    host.groupsOfApplications().stream().map(each -> each.name).toList();
             saving = whenCaughtUp(-1)
-                    .thenApplyAsync(all -> storage.saveRunning(all, log), aside)
+                    .thenApplyAsync(all -> write(all, log, groups), aside)
                     .handleAsync(
-                            (isSaved, failure) -> {
+                            (saved, failure) -> {
                                 retryNanos = timing.nowNanos() + RETRY_NANOS;
-                                return failure == null && isSaved;
+                                return failure == null ? saved : Saved.NOTHING;
                             },
                             node)
                     .toCompletableFuture();
         }
         return saving;
+    }
+
+    private Saved write(Backup all, Parking.Log log, List<String> groups) {
+        if (!storage.saveRunning(all, log)) {
+            return Saved.NOTHING;
+        }
+        return groups.stream().allMatch(each -> all.group(each) != null) ? Saved.ALL_GROUPS : Saved.STORE;
     }
 
     /** After a restart, a replica may have more entries to apply than a backup takes. */

@@ -382,17 +382,20 @@ final class TransientStorage {
         return isSaved;
     }
 
-    /** Returns once the disk has taken or refused a write. */
-    void awaitDisk() {
+    /** Returns whether the disk takes a write, and hangs if that does. */
+    boolean takesWrite() {
         Path folder = directory.folder();
-        if (folder != null) {
-            Path name = folder.resolve(".probe-" + UUID.randomUUID());
-            try (FileChannel file = FileChannel.open(name, CREATE_NEW, WRITE, DELETE_ON_CLOSE)) {
-                file.write(ByteBuffer.allocate(1));
-                file.force(true);
-            } catch (IOException reportedByTheClaim) {
-                // The disk does not hang.
-            }
+        if (folder == null) {
+            return true;
+        }
+        Path name = folder.resolve(".probe-" + UUID.randomUUID());
+        try (FileChannel file = FileChannel.open(name, CREATE_NEW, WRITE, DELETE_ON_CLOSE)) {
+            file.write(ByteBuffer.allocate(1));
+            file.force(true);
+            return true;
+        } catch (IOException e) {
+            LOG.error("the disk takes no write, so this node claims nothing: reason={}", FileErrors.text(e));
+            return false;
         }
     }
 

@@ -126,7 +126,8 @@ final class VoterNode implements NodeProcess {
             after(
                     SAVING,
                     () -> inTime.completeExceptionally(new IllegalStateException("it is still writing a backup")));
-            inTime.whenCompleteAsync(
+            CompletionStage<?> ended = inTime;
+            ended.whenCompleteAsync(
                     (done, failure) -> {
                         if (failure != null) {
                             closed.completeExceptionally(failure);

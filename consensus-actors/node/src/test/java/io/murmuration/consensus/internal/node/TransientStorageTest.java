@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -100,6 +101,19 @@ class TransientStorageTest {
             assertThat(Backup.verify(in).groups())
                     .extracting(Backup.Group::name)
                     .containsExactly("store", "small");
+        }
+    }
+
+    @Test
+    void aDiskThatRefusesAWriteDoesNotCountAsWorking() throws IOException {
+        Path data = folder.resolve("data");
+        try (NodeDirectory directory = NodeDirectory.open(data)) {
+            TransientStorage storage = new TransientStorage(CoordinationSettings.defaults(), directory, null, null);
+            assertThat(storage.takesWrite()).isTrue();
+
+            Files.move(data, folder.resolve("gone"));
+
+            assertThat(storage.takesWrite()).isFalse();
         }
     }
 
