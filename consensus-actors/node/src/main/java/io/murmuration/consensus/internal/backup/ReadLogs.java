@@ -2,7 +2,7 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import io.murmuration.consensus.machine.Chunks;
 import java.util.LinkedHashMap;
@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logs that a node has read for other nodes. The list only grows, as they copy from it while
@@ -19,15 +20,15 @@ public final class ReadLogs {
 
     private final Map<String, Copy> copies = new LinkedHashMap<>();
     private boolean isCleared;
-    private Parking.Log store = Parking.Log.NONE;
+    private @Nullable ReplicaFacts store;
 
-    /** Returns the end of the node's log of the store, if its replica runs. */
-    public synchronized Parking.Log store() {
+    /** Returns how far the node's replica of the store is; null unless it runs. */
+    public synchronized @Nullable ReplicaFacts store() {
         return store;
     }
 
-    public synchronized void storeEnds(Parking.Log end) {
-        store = end;
+    public synchronized void store(ReplicaFacts facts) {
+        store = facts;
     }
 
     public synchronized boolean has(String log) {

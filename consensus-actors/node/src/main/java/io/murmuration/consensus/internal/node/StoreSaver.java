@@ -61,7 +61,7 @@ final class StoreSaver {
      */
     boolean mayClose(ReplicaFacts store) {
         if (!endOf(store).equals(end)) {
-            save(endOf(store));
+            save(endOf(store), true);
             return false;
         } else if (!saving.isDone() || saving.join() == Saved.ALL_GROUPS) {
             return saving.isDone();
@@ -72,7 +72,7 @@ final class StoreSaver {
             return true;
         } else if (timing.nowNanos() - retryNanos >= 0) {
             probe = probe.isDone() ? null : probe;
-            save(end);
+            save(end, false);
         }
         return false;
     }
@@ -92,12 +92,12 @@ final class StoreSaver {
                             if (facts == null || facts.lastIndex() == 0) {
                                 return CompletableFuture.completedStage(null);
                             }
-                            into.storeEnds(endOf(facts));
+                            into.store(facts);
                             if (isAsked) {
                                 return give(endOf(facts), into);
                             }
                             return store.diskFull
-                                    ? save(endOf(facts)).thenAccept(saved -> {})
+                                    ? save(endOf(facts), false).thenAccept(saved -> {})
                                     : CompletableFuture.completedStage(null);
                         },
                         node);
@@ -105,7 +105,7 @@ final class StoreSaver {
 
     /** A copy takes more heap than a backup, so it comes second. */
     private CompletionStage<Void> give(Parking.Log log, ReadLogs into) {
-        return save(log)
+        return save(log, false)
                 .thenComposeAsync(
                         saved -> saved != Saved.NOTHING
                                 ? CompletableFuture.<Void>completedStage(null)
@@ -117,14 +117,17 @@ final class StoreSaver {
                 });
     }
 
-    private CompletionStage<Saved> save(Parking.Log log) {
+    /** @param mayWait whether to write none that would hide a backup which is unreadable now */
+    private CompletionStage<Saved> save(Parking.Log log, boolean mayWait) {
         if (saving.isDone() && !(saving.join() == Saved.ALL_GROUPS && log.equals(end))) {
             probe = log.equals(end) ? probe : null;
             end = log;
             List<String> groups =
                     host.groupsOfApplications().stream().map(each -> each.name).toList();
             saving = whenCaughtUp(-1)
-                    .thenApplyAsync(all -> write(all, log, groups), aside)
+                    .thenApplyAsync(
+                            all -> mayWait && storage.wouldHideBackup(all) ? Saved.NOTHING : write(all, log, groups),
+                            aside)
                     .handleAsync(
                             (saved, failure) -> {
                                 retryNanos = timing.nowNanos() + RETRY_NANOS;

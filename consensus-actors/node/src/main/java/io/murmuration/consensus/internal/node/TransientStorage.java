@@ -258,12 +258,9 @@ final class TransientStorage {
     static Parking.Log storeOf(Claim claim) {
         ReplicaFacts own = claim.replica();
         ClusterRecord former = claim.former();
-        ClusterRecord.Saved named = former == null ? null : former.backup();
         Parking.Log replica =
                 own == null ? Parking.Log.NONE : new Parking.Log(0, own.lastTerm(), own.lastIndex(), List.of());
-        Parking.Log backup = former == null || named == null || named.cluster() != former.cluster()
-                ? Parking.Log.NONE
-                : new Parking.Log(0, named.term(), named.index(), List.of());
+        Parking.Log backup = former == null ? Parking.Log.NONE : endOf(former.backup(), former);
         return backup.isAheadOf(replica) ? backup : replica;
     }
 
@@ -292,6 +289,7 @@ final class TransientStorage {
         FormerGroups groups = fetched.groups();
         try {
             String lacking = fetched.isReachable() ? fetched.lacking() : saveCopiedStore(claim, groups, self.node());
+            lacking = lacking.isEmpty() ? whyNotFound(claim, fetched.storeIndex()) : lacking;
             if (!lacking.isEmpty()) {
                 leaveStore(claim, self.node());
                 throw new IOException(lacking);
@@ -329,6 +327,29 @@ final class TransientStorage {
         } finally {
             groups.dropStore();
         }
+    }
+
+    /** A shared folder may show the file of another machine late. */
+    private String whyNotFound(Claim claim, long given) throws IOException {
+        ClusterRecord former = claim.former();
+        if (former == null || given <= storeOf(claim).index()) {
+            return "";
+        }
+        boolean isFound = watched()
+                .best(former)
+                .filter(best -> watched().isImported(best.name())
+                        || endOf(best.saved(), former).index() >= given)
+                .isPresent();
+        return isFound
+                ? ""
+                : "another node has more of the store, and its backup is not in the arbiter of this node: give both"
+                        + " the same arbiter, or stop that node to give its store up";
+    }
+
+    private static Parking.Log endOf(ClusterRecord.@Nullable Saved backup, ClusterRecord in) {
+        return backup == null || backup.cluster() != in.cluster()
+                ? Parking.Log.NONE
+                : new Parking.Log(0, backup.term(), backup.index(), List.of());
     }
 
     private static Backup.Head headOf(Store store, long cluster, String node) {
@@ -380,6 +401,18 @@ final class TransientStorage {
         boolean isSaved = saveFromHeap(all);
         left = isSaved ? end : left;
         return isSaved;
+    }
+
+    /** A backup inherits the groups that it misses, unless the one before it is unreadable. */
+    boolean wouldHideBackup(Backup next) {
+        try {
+            if (next.head().missing().stream().anyMatch(each -> next.group(each) == null)) {
+                watched().latest(next.head().clusterId());
+            }
+            return false;
+        } catch (IOException awaitedByTheClaim) {
+            return true;
+        }
     }
 
     /** Returns whether the disk takes a write, and hangs if that does. */

@@ -41,9 +41,11 @@ public final class LogFetch {
      *
      * @param groups with the store if a node has failed to put that into a backup
      * @param lacking why a better log has not arrived; empty if none is known
-     * @param isReachable whether that log is on a node that answers, so that no claim may drop it
+     * @param isReachable whether that log is on a node that has answered, so that this claim must not
+     *     drop it. The next one waits for that node, unless it has had its time
+     * @param storeIndex up to which a store that another node has given is applied; 0 for none
      */
-    public record Result(FormerGroups groups, String lacking, boolean isReachable) {}
+    public record Result(FormerGroups groups, String lacking, boolean isReachable, long storeIndex) {}
 
     /**
      * The members as they are now, since one may restart during a fetch.
@@ -106,6 +108,8 @@ public final class LogFetch {
 
     /** The end of the best one that this node or the arbiter has; null if it wants none. */
     private Parking.@Nullable Log store;
+
+    private long storeIndex;
 
     /** Since when nothing else is left to copy; null before that. */
     private @Nullable Long retriedNanos;
@@ -191,11 +195,12 @@ public final class LogFetch {
                     || members.isHeard().test(node);
             long patienceNanos = answer != null || mayOpenLog(node) ? READ_NANOS : isExpected ? SILENT_NANOS : 0;
             if (answer != null && answer.length > 0) {
-                addRows(node, from.cluster(), ByteBuffer.wrap(answer));
-                store = part == LogOffer.WITH_STORE ? stores.getOrDefault(from, store) : store;
+                addRows(node, from.cluster(), ByteBuffer.wrap(answer), part == LogOffer.WITH_STORE);
             } else if (obstacle.isEmpty() && replicas.nowNanos() - startNanos < patienceNanos) {
                 replicas.after(PAUSE, () -> askForOffer(from, part, answer == null ? within : ANSWER, startNanos));
                 return;
+            } else if (part == LogOffer.WITH_STORE) {
+                obstacle = obstacle.isEmpty() ? node.name() + " has more of the store, and has not given it" : obstacle;
             } else {
                 LOG.warn("a node has given no logs of groups to the next cluster: node={}", node.name());
             }
@@ -213,7 +218,7 @@ public final class LogFetch {
                 .anyMatch(now -> now.replicaId() == 0 && now.stage() == NodeAdvertisement.Stage.STAYING);
     }
 
-    private void addRows(DiscoveredNode node, long cluster, ByteBuffer in) {
+    private void addRows(DiscoveredNode node, long cluster, ByteBuffer in, boolean withStore) {
         long offer = in.getLong();
         byte[] why = new byte[in.getInt()];
         in.get(why);
@@ -225,7 +230,11 @@ public final class LogFetch {
             unreadable.remove(new Source(node, cluster));
         }
         Parking.Log ofStore = new Parking.Log(0, in.getLong(), in.getLong(), List.of());
-        if (cluster == groups.clusters().get(0)) {
+        long applied = in.getLong();
+        if (withStore) {
+            store = ofStore;
+            storeIndex = applied;
+        } else if (cluster == groups.clusters().get(0)) {
             stores.put(new Source(node, cluster), ofStore);
         }
         for (int first = 1; in.hasRemaining(); ) {
@@ -249,7 +258,7 @@ public final class LogFetch {
         Row next = rows.poll();
         if (!obstacle.isEmpty()) {
             groups.clear();
-            then.accept(new Result(groups, obstacle, true));
+            then.accept(new Result(groups, obstacle, true, 0));
         } else if (next == null) {
             finishOrRetry();
         } else {
@@ -299,16 +308,17 @@ public final class LogFetch {
             }
             LOG.error("the logs of groups are still unreadable, and may have newer writes: reasons={}", failing);
         }
-        String lacking = interrupted.stream()
+        Optional<String> missed = interrupted.stream()
                 .map(Row::copy)
                 .filter(groups::lacks)
                 .map(each -> "group '" + each.name() + "' needs " + each.origin() + ", which has not arrived")
-                .findFirst()
-                .orElse(
-                        failing.isEmpty()
-                                ? ""
-                                : failing.get(0) + " (to give that log up, move its folder out of the data directory)");
-        then.accept(new Result(groups, lacking, false));
+                .findFirst();
+        String lacking = missed.orElse(
+                failing.isEmpty()
+                        ? ""
+                        : failing.get(0) + " (to give that log up, move its folder out of the data directory)");
+        boolean isClaim = store != null;
+        then.accept(new Result(groups, lacking, isClaim && missed.isPresent(), storeIndex));
     }
 
     private void retry() {

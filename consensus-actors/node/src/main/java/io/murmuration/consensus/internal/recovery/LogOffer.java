@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  *   request   CopyState for the store: the cluster and 0, the cluster and -1 to get the store
  *             too, or the id of the offer and a part from 1
  *   answer    for 0 and -1: empty while the logs are read, and then 8 id, 4 length, why a log is
- *             unreadable, 8 last term and 8 last index of the store, and a row for each log
+ *             unreadable, the store, and a row for each log
+ *   store     8 last term   8 last index   8 applied index; all 0 if no replica runs
  *   row       1 length, name   8 index   8 term   8 version   8 replica   8 last index   4 parts
  * </pre>
  */
@@ -197,8 +199,9 @@ final class LogOffer {
 
     private static byte[] rows(long id, ReadLogs logs, String unreadable) {
         List<Copy> copies = logs.all();
+        ReplicaFacts store = logs.store();
         byte[] why = unreadable.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer rows = ByteBuffer.allocate(3 * Long.BYTES
+        ByteBuffer rows = ByteBuffer.allocate(4 * Long.BYTES
                         + Integer.BYTES
                         + why.length
                         + copies.stream()
@@ -207,8 +210,9 @@ final class LogOffer {
                 .putLong(id)
                 .putInt(why.length)
                 .put(why)
-                .putLong(logs.store().term())
-                .putLong(logs.store().index());
+                .putLong(store == null ? 0 : store.lastTerm())
+                .putLong(store == null ? 0 : store.lastIndex())
+                .putLong(store == null ? 0 : store.appliedIndex());
         for (Copy each : copies) {
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))

@@ -117,8 +117,8 @@ class TransientStorageTest {
         }
     }
 
-    /** Claims with a log that ends in that term, beside a copy of the store that ends in term 5. */
-    private Throwable claimBesideCopy(long term) throws IOException {
+    /** Claims with a log that ends in that term. Another node has given a store that ends in term 5. */
+    private Throwable claimBeside(long term, boolean isCopied) throws IOException {
         byte[] record = "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
         GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 8, "");
         ReplicaFacts own = new ReplicaFacts(
@@ -140,16 +140,23 @@ class TransientStorageTest {
             FrozenGroup store =
                     storage.logs().read("store", new AtomicLong(ROOM)).frozen();
             FormerGroups groups = new FormerGroups(List.of(7L), null);
-            groups.offer(new FrozenGroup("store", store.index(), 5, store.version(), store.content()), 7, 0, "b");
-            return catchThrowable(
-                    () -> storage.build(claim, SELF, new LogFetch.Result(groups, "", false), NOW_MICROS, 0));
+            if (isCopied) {
+                groups.offer(new FrozenGroup("store", store.index(), 5, store.version(), store.content()), 7, 0, "b");
+            }
+            LogFetch.Result fetched = new LogFetch.Result(groups, "", false, isCopied ? 1 : 9);
+            return catchThrowable(() -> storage.build(claim, SELF, fetched, NOW_MICROS, 0));
         }
     }
 
     @Test
     void aClaimWaitsForRoomInTheArbiterOnlyIfACopyHasMoreOfTheStore() throws IOException {
-        assertThat(claimBesideCopy(4)).hasMessageStartingWith("b has more of the store");
-        assertThat(claimBesideCopy(6)).isNull();
+        assertThat(claimBeside(4, true)).hasMessageStartingWith("b has more of the store");
+        assertThat(claimBeside(6, true)).isNull();
+    }
+
+    @Test
+    void aClaimDoesNotGoOnWithoutTheBackupThatAnotherNodeHasWritten() throws IOException {
+        assertThat(claimBeside(4, false)).hasMessageContaining("its backup is not in the arbiter of this node");
     }
 
     @Test

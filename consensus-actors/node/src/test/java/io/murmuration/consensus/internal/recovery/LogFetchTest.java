@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.machine.FeatureLevel;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,10 +50,15 @@ class LogFetchTest {
         }
     };
 
-    private void startWithoutAnswer(List<String> restarting) {
+    private void start(List<String> restarting) {
         Replicas replicas = new Replicas(new GroupClient(1, sent::add, Duration.ofSeconds(1), timing), Runnable::run);
         LogFetch.Members members = new LogFetch.Members(() -> others, any -> isHeard, () -> restarting);
-        new LogFetch(replicas, new FormerGroups(List.of(7L), null), members, () -> false, results::add).start(null);
+        new LogFetch(replicas, new FormerGroups(List.of(7L), null), members, () -> false, results::add)
+                .start(Parking.Log.NONE);
+    }
+
+    private void startWithoutAnswer(List<String> restarting) {
+        start(restarting);
         ((ClientActor.Call) sent.remove()).answer().completeExceptionally(new TimeoutException());
     }
 
@@ -86,6 +94,27 @@ class LogFetchTest {
         }
 
         assertThat(Duration.ofNanos(nanos)).isEqualTo(Duration.ofMinutes(2));
+    }
+
+    @Test
+    void aClaimEndsIfTheMemberWithMoreOfTheStoreDiesAsItIsAsked() {
+        start(List.of());
+        byte[] offer = ByteBuffer.allocate(36)
+                .putLong(1)
+                .putInt(0)
+                .putLong(2)
+                .putLong(9)
+                .array();
+        ((ClientActor.Call) sent.remove()).answer().complete(new Response.Done(1, 0, 0, offer));
+        others = List.of();
+        ((ClientActor.Call) sent.remove()).answer().completeExceptionally(new TimeoutException());
+
+        pass(33);
+
+        assertThat(results).singleElement().satisfies(result -> {
+            assertThat(result.isReachable()).isTrue();
+            assertThat(result.lacking()).isEqualTo("a has more of the store, and has not given it");
+        });
     }
 
     @Test
