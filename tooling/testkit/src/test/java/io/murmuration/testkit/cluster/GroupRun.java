@@ -251,7 +251,7 @@ final class GroupRun {
         fillDisks(() -> "");
     }
 
-    /** The first instances reach the arbiter through a link, which then breaks or leads elsewhere. */
+    /** The first instances reach the arbiter through a link, which then breaks or is empty. */
     void fillDisksAndBreak(Path link) throws IOException {
         Path arbiter = link.toRealPath();
         fillDisks(() -> {

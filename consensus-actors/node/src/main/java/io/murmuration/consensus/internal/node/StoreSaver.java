@@ -56,8 +56,8 @@ final class StoreSaver {
     }
 
     /**
-     * A disk may show only in a claim that it hangs. So the replicas run until the arbiter has their
-     * state. A full arbiter must not stop the claim, so a disk that works will do too.
+     * A disk may show only in a claim that it hangs. So the replicas run until the arbiter has
+     * their state. A full arbiter must not stop the claim, so a disk that works will do too.
      */
     boolean mayClose(ReplicaFacts store) {
         if (!endOf(store).equals(end)) {

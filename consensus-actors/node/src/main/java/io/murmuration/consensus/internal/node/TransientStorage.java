@@ -305,7 +305,7 @@ final class TransientStorage {
         }
     }
 
-    /** Writes the backup that another node has failed to write. Returns why not, if it is needed. */
+    /** Writes the backup that another node has failed to write. Returns why the claim lacks it. */
     private String saveCopiedStore(Claim claim, FormerGroups groups, String node) {
         FormerGroups.Copy copy = groups.store();
         ClusterRecord former = claim.former();

@@ -41,8 +41,8 @@ public final class LogFetch {
      *
      * @param groups with the store if a node has failed to put that into a backup
      * @param lacking why a better log has not arrived; empty if none is known
-     * @param isReachable whether that log is on a node that has answered, so that this claim must not
-     *     drop it. The next one waits for that node, unless it has had its time
+     * @param isReachable whether that log is on a node that has answered, so that this claim must
+     *     not drop it. The next one waits for that node, unless it has had its time
      * @param storeIndex up to which a store that another node has given is applied; 0 for none
      */
     public record Result(FormerGroups groups, String lacking, boolean isReachable, long storeIndex) {}

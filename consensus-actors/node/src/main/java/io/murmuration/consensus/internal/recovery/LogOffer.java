@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives the logs of this node's groups of applications to a node that builds the next cluster,
  * which asks with a {@link LogFetch}. The groups pause meanwhile, so that they acknowledge nothing
- * that the copy lacks. The store goes into a backup, or is among them if that fails. Only the node's
- * actor uses it.
+ * that the copy lacks. The store goes into a backup, or is among them if that fails. Only the
+ * node's actor uses it.
  *
  * <pre>
  *   request   CopyState for the store: the cluster and 0, the cluster and -1 to get the store

@@ -117,7 +117,7 @@ class TransientStorageTest {
         }
     }
 
-    /** Claims with a log that ends in that term. Another node has given a store that ends in term 5. */
+    /** Claims with a log that ends in that term. Another node has given a store of term 5. */
     private Throwable claimBeside(long term, boolean isCopied) throws IOException {
         byte[] record = "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
         GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 8, "");
