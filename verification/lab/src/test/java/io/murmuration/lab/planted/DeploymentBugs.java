@@ -90,8 +90,8 @@ final class DeploymentBugs {
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
                             "life.Generations",
-                            "ClusterRecord record = core.record();",
-                            "ClusterRecord record = core.record(); if (built == null) return;")
+                            "public void superseded(String why) {",
+                            "public void superseded(String why) { built = null; if (built == null) return;")
                     .foundBy("PROGRESS", "NO_FALSE_ALARM"));
 
     private DeploymentBugs() {}
