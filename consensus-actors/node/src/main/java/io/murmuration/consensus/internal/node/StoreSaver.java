@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreSaver {
 
-    /** What a backup has brought into the arbiter. */
+    /** A backup may fail, or have the store but lack a running group. */
     private enum Saved {
         NOTHING,
         STORE,
