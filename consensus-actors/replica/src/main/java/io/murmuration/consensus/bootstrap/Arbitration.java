@@ -570,12 +570,14 @@ public final class Arbitration implements Permit {
      * The logs of the claim are durable.
      *
      * @param backup from which the cluster continues; null for a replica or an empty store
+     * @param isFromReplica makes it open: the next claim would drop the logs of a forming one
      * @param loss where it comes from, if it may lack acknowledged writes; else empty
      * @param wallMicros when the node began to build it
      */
-    public void built(@Nullable Saved backup, String loss, long wallMicros, long now) {
+    public void built(@Nullable Saved backup, boolean isFromReplica, String loss, long wallMicros, long now) {
         ClusterRecord next = Objects.requireNonNull(claimed);
         if (phase == Phase.BUILDING) {
+            next.state = isFromReplica ? State.OPEN : next.state;
             next.loss = loss;
             next.beganMicros = wallMicros;
             next.backup = backup == null ? next.backup : backup;

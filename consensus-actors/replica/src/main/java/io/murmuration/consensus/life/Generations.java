@@ -378,7 +378,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
                 isOvertaken,
                 done -> pass((own, now) -> {
                     built = done;
-                    own.built(done.backup(), done.loss(), done.wallMicros(), now);
+                    own.built(done.backup(), done.isFromReplica(), done.loss(), done.wallMicros(), now);
                 }),
                 error -> pass(
                         (own, now) -> notBuilt(String.valueOf(error.getMessage()), isOvertaken.getAsBoolean(), now))));

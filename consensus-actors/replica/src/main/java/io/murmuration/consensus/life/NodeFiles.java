@@ -21,10 +21,11 @@ public interface NodeFiles {
      * A cluster that was built for a claim.
      *
      * @param backup from which it continues; null for a replica or an empty store
+     * @param isFromReplica whether it continues a replica, of this node or of another one
      * @param loss where it comes from, if it may lack acknowledged writes; else empty
      * @param wallMicros when the node began to build it
      */
-    record Built(@Nullable Saved backup, String loss, long wallMicros) {}
+    record Built(@Nullable Saved backup, boolean isFromReplica, String loss, long wallMicros) {}
 
     Standing standing();
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -268,8 +269,33 @@ final class GroupRun {
         });
     }
 
+    /** The arbiter has no room either. No backup has the store, so it must not wait for voters. */
+    void fillDisksAndArbiter(Path arbiter) {
+        Instance lagging = fillTwoDisks();
+        FillableArbiter.fill(arbiter);
+        List<Instance> sound = random.nextBoolean()
+                ? List.of(platform.restart(lagging))
+                : platform.launch(3, "murmuration.consensus.expect = 3");
+        Predicate<Instance> claims = each -> each.waiting.contains("this node founds a cluster");
+        platform.pass(Duration.ofSeconds(5));
+        platform.await("one claims", () -> sound.stream().anyMatch(claims));
+        Instance claimant = sound.stream().filter(claims).findFirst().orElseThrow();
+        platform.crash(sound.stream().filter(each -> each != claimant).toList());
+        findWritesAt(claimant);
+    }
+
     /** @param whenFull returns further settings for the instance with a sound disk */
     private void fillDisks(Supplier<String> whenFull) {
+        Instance lagging = fillTwoDisks();
+        String more = whenFull.get();
+        findWritesAt(
+                random.nextBoolean()
+                        ? platform.restart(lagging, more)
+                        : platform.launch(1, more).get(0));
+    }
+
+    /** Returns the third voter, which has crashed before the last writes. */
+    private Instance fillTwoDisks() {
         List<Instance> full = threeVoters();
         full.forEach(this::run);
         platform.pass(UNTIL_GIVEN);
@@ -279,10 +305,10 @@ final class GroupRun {
         write(full.get(0));
         full.forEach(each -> each.disk.fill());
         answer(full.get(0).coordination.kv().put("refused", "x".repeat(500_000)));
-        String more = whenFull.get();
-        Instance sound = random.nextBoolean()
-                ? platform.restart(lagging, more)
-                : platform.launch(1, more).get(0);
+        return lagging;
+    }
+
+    private void findWritesAt(Instance sound) {
         note("sound", List.of(sound));
         run(sound);
         platform.pass(Duration.ofMinutes(2));

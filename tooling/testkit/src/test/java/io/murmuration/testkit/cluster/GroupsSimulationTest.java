@@ -188,6 +188,13 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void andIfNoNodeCanWriteABackup(long seed) {
+        String settings = withQuickClaims() + "\narbiter.url = \"" + FillableArbiter.SCHEME + folder + "\"";
+        play(seed, settings, false, run -> run.fillDisksAndArbiter(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void aClaimWaitsForADeadLearnerThatTheSeedsStillList(long seed) {
         play(seed, transientInstances() + "\nbackup.every = 1 hour", false, GroupRun::returnLate);
     }

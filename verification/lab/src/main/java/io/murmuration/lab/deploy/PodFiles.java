@@ -155,7 +155,7 @@ final class PodFiles implements NodeFiles {
             boolean isWhole = pod.note != null && pod.note.kind() == Kind.SEALED;
             slowly(Count.FAULTS_IN_CLAIM, () -> {
                 continueLog(cluster, claim.quiet());
-                built.accept(new Built(null, isWhole ? "" : "the replica of " + pod, world.wallMicros()));
+                built.accept(new Built(null, true, isWhole ? "" : "the replica of " + pod, world.wallMicros()));
             });
         };
         Consumer<Optional<Best>> fromBest = best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
@@ -189,7 +189,7 @@ final class PodFiles implements NodeFiles {
         Acceptance alone = alone(claim.note().cluster(), node.random.nextLong(1, Long.MAX_VALUE), origin);
         begin(alone, first(alone, isFirst ? QuietTimes.NONE : claim.quiet()));
         String loss = isFirst || isFinal ? "" : "the backup " + origin.backup();
-        return new Built(best.map(Best::saved).orElse(null), loss, origin.startMicros());
+        return new Built(best.map(Best::saved).orElse(null), false, loss, origin.startMicros());
     }
 
     /** Makes a cluster of the log or of a backup that has more, as a person's recovery does. */

@@ -72,10 +72,15 @@ public record TransientFounding(
     private InitialSnapshot snapshot(List<String> others, @Nullable FormerGroups groups, long mostBytes)
             throws IOException {
         FormerStore former = new FormerStore();
+        FormerGroups.Copy copy = groups == null ? null : groups.store();
         if (backup != null) {
             // The checksum is at the end, and only checked bytes are decoded.
             read(backup, (group, content) -> {});
-            others.addAll(load(backup, former, mostBytes));
+            others.addAll(load(backup, copy == null ? former : null, mostBytes));
+        }
+        if (groups != null && copy != null) {
+            former.read(copy.group(), copy.frozen().content(), mostBytes);
+            groups.dropStore();
         }
         if (groups != null && founders.size() == 1) {
             former.register(groups, founders.get(0).replica());
@@ -98,13 +103,13 @@ public record TransientFounding(
     }
 
     /** Returns the names of the groups of applications. */
-    private static List<String> load(Source backup, FormerStore into, long mostBytes) throws IOException {
+    private static List<String> load(Source backup, @Nullable FormerStore into, long mostBytes) throws IOException {
         List<String> others = new ArrayList<>();
         read(backup, (group, content) -> {
-            if (group.name().equals(Coordination.STORE)) {
-                into.read(group, content, mostBytes);
-            } else {
+            if (!group.name().equals(Coordination.STORE)) {
                 others.add(group.name());
+            } else if (into != null) {
+                into.read(group, content, mostBytes);
             }
         });
         return others;
@@ -132,7 +137,8 @@ public record TransientFounding(
     /**
      * Does the same, and throws an {@link IOException} if the store needs more heap than this.
      *
-     * @param groups what there is of them beside the backup; null if another founder restores them
+     * @param groups what there is of them beside the backup; null if another founder restores them.
+     *     A store among them takes the place of that in the backup
      */
     public void found(
             NodeDirectory directory, LogSettings settings, long replica, @Nullable FormerGroups groups, long mostBytes)

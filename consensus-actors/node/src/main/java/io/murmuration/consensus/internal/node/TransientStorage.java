@@ -288,8 +288,11 @@ final class TransientStorage {
         readErrors.claimAt(claim.note().version(), nowNanos);
         FormerGroups groups = fetched.groups();
         try {
-            String lacking = fetched.isReachable() ? fetched.lacking() : saveCopiedStore(claim, groups, self.node());
-            lacking = lacking.isEmpty() ? whyNotFound(claim, fetched.storeIndex()) : lacking;
+            String lacking = fetched.isReachable() ? fetched.lacking() : "";
+            if (lacking.isEmpty() && !needsCopiedStore(claim, groups.store(), self.node())) {
+                groups.dropStore();
+                lacking = whyNotFound(claim, fetched.storeIndex());
+            }
             if (!lacking.isEmpty()) {
                 leaveStore(claim, self.node());
                 throw new IOException(lacking);
@@ -305,28 +308,28 @@ final class TransientStorage {
         }
     }
 
-    /** Writes the backup that another node has failed to write. Returns why the claim lacks it. */
-    private String saveCopiedStore(Claim claim, FormerGroups groups, String node) {
-        FormerGroups.Copy copy = groups.store();
+    /**
+     * Tries to write the backup that another node has failed to write, for the next claimant.
+     * Returns whether this claim has the most advanced store only in that copy.
+     */
+    private boolean needsCopiedStore(Claim claim, FormerGroups.@Nullable Copy copy, String node) throws IOException {
         ClusterRecord former = claim.former();
-        try {
-            if (copy == null
-                    || former == null
-                    || copy.cluster() != former.cluster()
-                    || !copy.end().isAheadOf(storeOf(claim))) {
-                return "";
-            }
-            FrozenGroup state = copy.frozen();
-            SessionTable sessions = new SessionTable();
-            Store store = new Store(sessions);
-            new GroupReplay(store, sessions).read(state.content(), state.index(), state.term());
-            return saveFromHeap(new Backup(headOf(store, copy.cluster(), node), List.of(copy.frozen())))
-                    ? ""
-                    : copy.origin() + " has more of the store, and the arbiter takes no backup of it: repair"
-                            + " the arbiter, or stop that node to give its store up";
-        } finally {
-            groups.dropStore();
+        if (copy == null
+                || former == null
+                || copy.cluster() != former.cluster()
+                || !copy.end().isAheadOf(storeOf(claim))) {
+            return false;
         }
+        return !saveFromHeap(new Backup(headOf(storeIn(copy.frozen()), copy.cluster(), node), List.of(copy.frozen())))
+                && copy.end()
+                        .isAheadOf(endOf(watched().best(former).map(Best::saved).orElse(null), former));
+    }
+
+    private static Store storeIn(FrozenGroup state) {
+        SessionTable sessions = new SessionTable();
+        Store store = new Store(sessions);
+        new GroupReplay(store, sessions).read(state.content(), state.index(), state.term());
+        return store;
     }
 
     /** A shared folder may show the file of another machine late. */
@@ -365,7 +368,7 @@ final class TransientStorage {
             directory.noteClaim();
         }
         try {
-            return claim.fromReplica() && !hasBetterBackup(claim)
+            return claim.fromReplica() && groups.store() == null && !hasBetterBackup(claim)
                     ? fromReplica(claim, self, groups, wallMicros)
                     : fromBackup(claim, self, groups, wallMicros);
         } finally {
@@ -544,7 +547,7 @@ final class TransientStorage {
             // The replica was sealed after the final backup, which alone says what is current.
             List<String> outdated =
                     backup == null ? done.groups() : backup.summary().head().missing();
-            return new Built(null, lossOfGroups("the replica of " + self.node(), outdated), wallMicros);
+            return new Built(null, true, lossOfGroups("the replica of " + self.node(), outdated), wallMicros);
         }
         String loss = kind == GenerationNote.Kind.RESTORED
                 ? "what an admin has restored or recovered on " + self.node()
@@ -553,7 +556,7 @@ final class TransientStorage {
                                 ? ""
                                 : ", whose last entry was written at " + done.newest());
         LOG.warn("a cluster is built that may lack the newest writes: from={} files={}", loss, done.keptIn());
-        return new Built(null, loss, wallMicros);
+        return new Built(null, true, loss, wallMicros);
     }
 
     private ClusterRecovery.Recovered recover(Claim claim, ReplicaAddress self, ClusterRecovery.Sources sources) {
@@ -592,6 +595,7 @@ final class TransientStorage {
         }
     }
 
+    /** With a copy of another node's store, the backup gives only groups of applications. */
     private Built fromBackup(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
             throws IOException {
         ClusterRecord former = claim.former();
@@ -605,20 +609,26 @@ final class TransientStorage {
                             + " is missing, and there is no other: put it back, or delete the record to begin"
                             + " with an empty store");
         }
-        Origin origin = new Origin(
-                wallMicros,
-                found.map(Best::name).orElse(""),
-                found.filter(Best::isFinal).isPresent());
-        boolean isFirst = found.isEmpty() && claim.mayBeginEmpty();
+        FormerGroups.Copy copy = groups.store();
+        Best ofStore = copy == null ? found.orElse(null) : null;
+        Origin origin = new Origin(wallMicros, found.map(Best::name).orElse(""), ofStore != null && ofStore.isFinal());
+        boolean isFirst = copy == null && found.isEmpty() && claim.mayBeginEmpty();
         if (former != null) {
-            addOwnLogs(groups, former, found.orElse(null));
+            addOwnLogs(groups, former, ofStore);
         }
         Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
-        setAside("This node has no more of the store than the newest backup, from which it continues", true);
+        setAside(
+                "This node has no more of the store than " + (copy == null ? "the newest backup" : copy.origin())
+                        + ", from which it continues",
+                true);
         accept(alone);
         directory.note(claim.note());
         createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()), groups);
-        return new Built(found.map(Best::saved).orElse(null), logOrigin(origin, found, isFirst), wallMicros);
+        if (copy != null) {
+            LOG.warn("a cluster is built that may lack the newest writes: from={}", copy.origin());
+            return new Built(null, true, copy.origin(), wallMicros);
+        }
+        return new Built(found.map(Best::saved).orElse(null), false, logOrigin(origin, found, isFirst), wallMicros);
     }
 
     /** Also removes the logs that do not count beside this backup. */

@@ -1,7 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationSettings;
@@ -20,6 +20,7 @@ import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.internal.recovery.LogFetch;
+import io.murmuration.consensus.life.NodeFiles.Built;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.Chunks;
@@ -118,7 +119,7 @@ class TransientStorageTest {
     }
 
     /** Claims with a log that ends in that term. Another node has given a store of term 5. */
-    private Throwable claimBeside(long term, boolean isCopied) throws IOException {
+    private Built claimBeside(long term, boolean isCopied) throws IOException {
         byte[] record = "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
         GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 8, "");
         ReplicaFacts own = new ReplicaFacts(
@@ -144,19 +145,20 @@ class TransientStorageTest {
                 groups.offer(new FrozenGroup("store", store.index(), 5, store.version(), store.content()), 7, 0, "b");
             }
             LogFetch.Result fetched = new LogFetch.Result(groups, "", false, isCopied ? 1 : 9);
-            return catchThrowable(() -> storage.build(claim, SELF, fetched, NOW_MICROS, 0));
+            return storage.build(claim, SELF, fetched, NOW_MICROS, 0);
         }
     }
 
     @Test
-    void aClaimWaitsForRoomInTheArbiterOnlyIfACopyHasMoreOfTheStore() throws IOException {
-        assertThat(claimBeside(4, true)).hasMessageStartingWith("b has more of the store");
-        assertThat(claimBeside(6, true)).isNull();
+    void besideAFullArbiterAClaimContinuesACopyOnlyIfThatHasMoreOfTheStore() throws IOException {
+        assertThat(claimBeside(4, true)).isEqualTo(new Built(null, true, "b", NOW_MICROS));
+        assertThat(claimBeside(6, true).loss()).startsWith("the replica of a");
     }
 
     @Test
-    void aClaimDoesNotGoOnWithoutTheBackupThatAnotherNodeHasWritten() throws IOException {
-        assertThat(claimBeside(4, false)).hasMessageContaining("its backup is not in the arbiter of this node");
+    void aClaimDoesNotGoOnWithoutTheBackupThatAnotherNodeHasWritten() {
+        assertThatThrownBy(() -> claimBeside(4, false))
+                .hasMessageContaining("its backup is not in the arbiter of this node");
     }
 
     @Test

@@ -1,0 +1,46 @@
+package io.murmuration.testkit.cluster;
+
+import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.ArbiterProvider;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** A folder that takes no more backups once it is filled. Its records still change. */
+public final class FillableArbiter implements ArbiterProvider {
+
+    static final String SCHEME = "fillable://";
+
+    private static final Set<Path> FULL = ConcurrentHashMap.newKeySet();
+
+    static void fill(Path folder) {
+        FULL.add(folder);
+    }
+
+    @Override
+    public boolean accepts(String url) {
+        return url.startsWith(SCHEME);
+    }
+
+    @Override
+    public Arbiter open(String url, ActorSystem<?> system) {
+        Path folder = Path.of(url.substring(SCHEME.length()));
+        FolderArbiter real = new FolderArbiter(folder);
+        return (Arbiter) Proxy.newProxyInstance(
+                Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("put") && FULL.contains(folder)) {
+                        throw new IOException("No space left on device");
+                    }
+                    try {
+                        return method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+}
