@@ -12,7 +12,9 @@ import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,11 @@ final class Grounds {
 
     private long awaitedNanos;
 
+    /** The time of the outage that does not count as the absence of a replica that has answered. */
+    private final Map<Address, Long> excusedNanos = new LinkedHashMap<>();
+
+    private long watchedNanos;
+
     /** A replica that builds the next cluster no longer answers, so this never falls. */
     private long replicasAhead;
 
@@ -67,7 +74,9 @@ final class Grounds {
             hold = false;
             replicasAhead = 0;
             restartNanos = null;
+            excusedNanos.clear();
         }
+        excuseAnswering(seen);
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen) + (hasFailedNode(seen) ? 1 : 0));
         if (hasRestartingVoter(seen)) {
             undeclaredNanos = now;
@@ -96,6 +105,29 @@ final class Grounds {
         return before.isEmpty()
                 ? "this node prepares to found a cluster"
                 : "this node lets " + before.get(0) + ", the node with the lowest name, found the cluster";
+    }
+
+    /**
+     * A replica that is lost late in an outage gets the whole wait. Its later absences add up, so
+     * that one that keeps crashing cannot prevent a claim.
+     */
+    private void excuseAnswering(Situation seen) {
+        long passed = calls.watchedNanos() - watchedNanos;
+        watchedNanos = calls.watchedNanos();
+        for (Instance each : seen.fleet().instances()) {
+            if (seen.survey().hasAnswered(each.advertisement().replicaId())) {
+                excusedNanos.merge(each.member().address(), watchedNanos, (before, any) -> before + passed);
+            }
+        }
+    }
+
+    private boolean hasHadItsTime(Address absent) {
+        long excused = excusedNanos.entrySet().stream()
+                .filter(each -> absent.isSameAs(each.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
+        return watchedNanos - excused >= settings.returnNanos();
     }
 
     /** A voter that restarts may bring the majority back. Its replica needs a moment to answer. */
@@ -145,12 +177,12 @@ final class Grounds {
             return why.isEmpty() ? "" : named + ", which may still run: " + why;
         }
         Address missing = mayReturn(record, seen, seeds);
-        if (missing != null && calls.watchedNanos() < settings.returnNanos()) {
+        if (missing != null) {
             return "the store has lost its majority, and waits for the voter at " + missing + " for "
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
                     + " voters have";
         }
-        if (awaited != null && calls.watchedNanos() < settings.returnNanos()) {
+        if (awaited != null && !hasHadItsTime(awaited)) {
             return "the store has lost its majority, and waits for the instance at " + awaited + " for "
                     + settings.returnNanos() / SECOND + " s, as it may have logs";
         }
@@ -245,9 +277,10 @@ final class Grounds {
                 .toList();
     }
 
-    /** Returns a voter that the seeds list and that does not answer. */
-    private static @Nullable Address mayReturn(ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
+    /** Returns a voter that the seeds list, that does not answer, and whose time is not over. */
+    private @Nullable Address mayReturn(ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
         return record.voters.stream()
+                .filter(voter -> !hasHadItsTime(voter))
                 .filter(voter -> seeds == null || seeds.stream().anyMatch(voter::isSameAs))
                 .filter(voter -> seen.fleet().listed(List.of(voter)).stream().noneMatch(each -> answers(each, seen)))
                 .findFirst()
@@ -261,7 +294,7 @@ final class Grounds {
     private void awaitLogs(Fleet fleet, List<Address> seeds, long now) {
         ClusterRecord record = calls.record();
         for (Address seed : seeds) {
-            if (record != null && mayHaveLogs(seed, record.cluster, fleet)) {
+            if (record != null && mayHaveLogs(seed, record.cluster, fleet) && !hasHadItsTime(seed)) {
                 awaited = seed;
                 awaitedNanos = now;
                 return;

@@ -745,7 +745,8 @@ public final class GroupReplica {
 
     /** Returns what the rules of the arbiter need to know. */
     public ReplicaFacts facts(long nowNanos) {
-        boolean runs = failure == null;
+        // The only voter never steps down. If it refuses all requests, another node must claim.
+        boolean runs = failure == null && !(diskFull && context.leads());
         boolean leads = runs && context.isReadyNow() && quorum.isKept() && context.isMachineAvailable();
         return StatusReport.facts(
                 context, runs, leads ? requestDispatcher.commands.reliance() : null, changeOfSurvivor() != null);

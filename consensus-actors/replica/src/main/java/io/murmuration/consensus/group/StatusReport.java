@@ -47,7 +47,7 @@ final class StatusReport {
     }
 
     /**
-     * @param runs whether the replica has not stopped
+     * @param runs false if the replica has stopped, or leads with a disk that takes no writes
      * @param reliance null unless it leads
      */
     static ReplicaFacts facts(ReplicaContext context, boolean runs, @Nullable QuietTimes reliance, boolean isOneOfTwo) {

@@ -110,6 +110,7 @@ public final class NodeLife {
 
     private Duration tick = TICK;
     private boolean isTickDue;
+    private int readers;
 
     /**
      * Starts the life of a node whose directory and transport are open.
@@ -133,6 +134,21 @@ public final class NodeLife {
             return generations != null && generations.holdsFiles() ? State.CLAIMING : State.FOUNDING;
         }
         return whyNotReady().isEmpty() ? State.SERVING : State.JOINING;
+    }
+
+    /**
+     * Starts no replica until the returned work has run, so that another thread can read its log.
+     * Returns null if one runs or is starting, unless the node stops or has failed.
+     */
+    public @Nullable Runnable lendLog() {
+        if (replicas != null && state() != State.STOPPED) {
+            return null;
+        }
+        readers++;
+        return () -> {
+            readers--;
+            changed();
+        };
     }
 
     /** Has {@link #refresh} called soon. */
@@ -173,7 +189,7 @@ public final class NodeLife {
         boolean isMember = stay != null && stay.cluster() != 0;
         tick = Duration.ofMillis(Math.max(TICK.toMillis(), isMember ? 2L * discovered.size() : 0));
         fleet = isTransient() ? process.fleet() : fleet;
-        if (stay == null && order != Order.STOP && (generations == null || !generations.holdsFiles())) {
+        if (stay == null && readers == 0 && order != Order.STOP && (generations == null || !generations.holdsFiles())) {
             beginStay();
         }
         if (stay != null) {

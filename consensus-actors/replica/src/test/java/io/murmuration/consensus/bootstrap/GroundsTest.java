@@ -5,6 +5,7 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.bootstrap.Arbitration.Situation;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
@@ -132,6 +133,28 @@ class GroundsTest {
         assertThat(whyNot(619 * SECOND, OWN, VOTER)).contains("waits for the voter");
         findAgain(620 * SECOND);
         assertThat(whyNot(620 * SECOND, OWN, VOTER)).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatHasAnsweredGetsTheWholeWaitOnceHoweverOftenItCrashes() {
+        grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 120 * SECOND, 0), calls);
+        findExpiredRecord();
+        GroupStatus status = new GroupStatus("store", 5, 9, "learner", 0, 4, 9, 9, 1, 9, 0, false, List.of(), 1)
+                .with(new GroupStatus.LogAccount(true, 4, List.of(), 1));
+        List<Integer> awaited = new ArrayList<>();
+
+        for (int second = 100; second < 500; second++) {
+            boolean isUp = second % 40 == 20;
+            others = List.of(other(isUp ? MemberState.ALIVE : MemberState.DEAD, 9));
+            survey = new Survey(isUp ? List.of(new Survey.Answer("b:1", status)) : List.of());
+            findAgain(second * SECOND);
+            if (whyNot(second * SECOND, OWN, OTHER).contains("may have logs")) {
+                awaited.add(second);
+            }
+        }
+
+        // It has answered at 100 s, and for one second each at 140 s, 180 s and 220 s.
+        assertThat(awaited).startsWith(101).endsWith(222);
     }
 
     private void findAgain(long now) {

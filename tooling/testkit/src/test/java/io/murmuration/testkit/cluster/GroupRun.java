@@ -22,13 +22,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The scripts of {@link GroupsSimulationTest}, and the judge of their reads. */
-final class GroupRun {
+class GroupRun {
 
     private static final int STEPS = 14;
     private static final int MOST_INSTANCES = 5;
@@ -36,17 +34,17 @@ final class GroupRun {
     /** Among them are the times after which a log is given, and a leaving voter gives up. */
     private static final int[] PAUSES_MILLIS = {0, 100, 1_000, 6_000, 15_000, 31_000};
 
-    private static final Duration UNTIL_GIVEN = Duration.ofSeconds(30);
+    static final Duration UNTIL_GIVEN = Duration.ofSeconds(30);
 
     private static final String COPY = "aside-copy/groups/memo";
 
     final List<String> story = new ArrayList<>();
-    private final Platform platform;
-    private final SplittableRandom random;
+    final Platform platform;
+    final SplittableRandom random;
     private final Set<Instance> withGroup = new HashSet<>();
     private final boolean hasVolumes;
-    private int written;
-    private int acknowledged;
+    int written;
+    int acknowledged;
 
     GroupRun(Platform platform, SplittableRandom random, boolean hasVolumes) {
         this.hasVolumes = hasVolumes;
@@ -102,7 +100,7 @@ final class GroupRun {
         assertThat(acknowledged).isGreaterThan(1);
     }
 
-    private List<Instance> threeVoters() {
+    List<Instance> threeVoters() {
         platform.start(1);
         platform.start(2);
         platform.await("three vote", () -> platform.voters().size() == 3);
@@ -245,200 +243,6 @@ final class GroupRun {
         slow.coordination.start();
         run(claimant);
         platform.await("the group answers", () -> reads(claimant));
-    }
-
-    /** The only sound disk is that of a voter that lags, or of a new instance. */
-    void fillDisks() {
-        fillDisks(() -> "");
-    }
-
-    /** The first instances reach the arbiter through a link, which then breaks or is empty. */
-    void fillDisksAndBreak(Path link) throws IOException {
-        Path arbiter = link.toRealPath();
-        fillDisks(() -> {
-            try {
-                Files.delete(link);
-                story.add(
-                        random.nextBoolean()
-                                ? "break " + Files.createFile(link)
-                                : "unmount " + Files.createDirectory(link));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return "murmuration.consensus.arbiter.url = \"" + arbiter + "\"";
-        });
-    }
-
-    /** The arbiter has no room either. No backup has the store, so it must not wait for voters. */
-    void fillDisksAndArbiter(Path arbiter) {
-        Instance lagging = fillTwoDisks();
-        FillableArbiter.fill(arbiter);
-        List<Instance> sound = random.nextBoolean()
-                ? List.of(platform.restart(lagging))
-                : platform.launch(3, "murmuration.consensus.expect = 3");
-        Predicate<Instance> claims = each -> each.waiting.contains("this node founds a cluster");
-        platform.pass(Duration.ofSeconds(5));
-        platform.await("one claims", () -> sound.stream().anyMatch(claims));
-        Instance claimant = sound.stream().filter(claims).findFirst().orElseThrow();
-        platform.crash(sound.stream().filter(each -> each != claimant).toList());
-        findWritesAt(claimant);
-    }
-
-    /** @param whenFull returns further settings for the instance with a sound disk */
-    private void fillDisks(Supplier<String> whenFull) {
-        Instance lagging = fillTwoDisks();
-        String more = whenFull.get();
-        findWritesAt(
-                random.nextBoolean()
-                        ? platform.restart(lagging, more)
-                        : platform.launch(1, more).get(0));
-    }
-
-    /** Returns the third voter, which has crashed before the last writes. */
-    private Instance fillTwoDisks() {
-        List<Instance> full = threeVoters();
-        full.forEach(this::run);
-        platform.pass(UNTIL_GIVEN);
-        Instance lagging = full.remove(random.nextInt(3));
-        platform.crash(List.of(lagging));
-        platform.await(full.get(0).coordination.kv().put("kept", "1"));
-        write(full.get(0));
-        full.forEach(each -> each.disk.fill());
-        answer(full.get(0).coordination.kv().put("refused", "x".repeat(500_000)));
-        return lagging;
-    }
-
-    private void findWritesAt(Instance sound) {
-        note("sound", List.of(sound));
-        run(sound);
-        platform.pass(Duration.ofMinutes(2));
-        platform.await("it writes", () -> answer(sound.coordination.kv().put("next", "1")) != null);
-        assertThat(platform.await(sound.coordination.kv().get("kept"))).isPresent();
-        platform.await("the group answers", () -> reads(sound));
-        assertThat(acknowledged).isPositive();
-    }
-
-    void returnLate() {
-        List<Instance> lost = threeVoters();
-        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
-        Instance survivor = lost.remove(random.nextInt(3));
-        Instance spare = platform.start(1).get(0);
-        run(spare);
-        write(spare);
-        platform.crash(lost);
-        platform.pass(Duration.ofSeconds(random.nextInt(20)));
-        platform.crash(List.of(spare));
-        platform.listed.add(Links.address(spare.number));
-        if (random.nextBoolean()) {
-            note("restart", List.of(survivor));
-            platform.crash(List.of(survivor));
-            platform.restart(survivor);
-        }
-        platform.pass(Duration.ofSeconds(35 + random.nextInt(50)));
-        Instance back = platform.restart(spare);
-        run(back);
-        platform.await("the group answers", () -> reads(back));
-    }
-
-    /** The claimant is a new process, and the learner's start is slow or fails once. */
-    void returnToNewcomer() {
-        List<Instance> lost = threeVoters();
-        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
-        Instance spare = platform.start(1).get(0);
-        run(spare);
-        write(spare);
-        platform.await(spare.coordination.kv().put("kept", "1"));
-        platform.pass(Duration.ofSeconds(1));
-        platform.crash(lost);
-        platform.crash(List.of(spare));
-        platform.listed.add(Links.address(spare.number));
-        Instance newcomer = platform.launch(1, "").get(0);
-        platform.pass(Duration.ofSeconds(20 + random.nextInt(30)));
-        platform.startsConsensus = false;
-        Instance back = platform.restart(spare);
-        platform.pass(Duration.ofSeconds(1 + random.nextInt(20)));
-        if (random.nextBoolean()) {
-            note("crash", List.of(back));
-            platform.crash(List.of(back));
-            platform.pass(Duration.ofSeconds(random.nextInt(20)));
-            back = platform.restart(back);
-        }
-        back.coordination.start();
-        run(newcomer);
-        platform.pass(UNTIL_GIVEN.multipliedBy(3));
-        platform.await("the group answers", () -> reads(newcomer));
-        assertThat(platform.await(newcomer.coordination.kv().get("kept"))).isPresent();
-    }
-
-    /** Each process counts the wait for the other voters from its own start. */
-    void returnInTurn() {
-        List<Instance> lost = threeVoters();
-        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
-        platform.await(lost.get(0).coordination.kv().put("kept", "1"));
-        platform.pass(Duration.ofSeconds(1));
-        platform.crash(lost);
-        lost.forEach(each -> platform.listed.add(Links.address(each.number)));
-        Instance first = platform.launch(1, "").get(0);
-        platform.pass(Duration.ofSeconds(40 + random.nextInt(70)));
-        platform.restart(lost.get(random.nextInt(3)));
-        platform.pass(Duration.ofMinutes(3));
-        assertThat(platform.await(first.coordination.kv().get("kept"))).isPresent();
-    }
-
-    /** The survivor cannot tell that its answer was lost, so its last entry may be committed. */
-    void failBeforeApplying() throws ReflectiveOperationException {
-        List<Instance> lost = threeVoters();
-        lost.forEach(this::run);
-        platform.pass(UNTIL_GIVEN);
-        Instance leader = lost.stream()
-                .filter(each -> ofGroup(each).role().equals("leader"))
-                .findAny()
-                .orElseThrow();
-        write(leader);
-        List<Instance> followers = lost.stream().filter(each -> each != leader).toList();
-        followers.forEach(each -> platform.links.cutOneWay(each.number, leader.number));
-        leader.coordination.ask(Memo.REPLICATED).apply("" + ++written);
-        platform.pass(Duration.ofMillis(50));
-        Instance survivor = followers.get(random.nextInt(2));
-        lost.remove(survivor);
-        platform.crash(lost);
-        assertThat(ofGroup(survivor).lastIndex())
-                .isGreaterThan(ofGroup(survivor).appliedIndex());
-        acknowledged = written;
-        ReadErrors.in(survivor.disk, "store");
-        ReadErrors.in(survivor.disk, "memo");
-        Instance sound = platform.launch(1, "").get(0);
-        run(sound);
-        platform.pass(Duration.ofMinutes(3));
-        platform.await("the group answers", () -> reads(sound));
-    }
-
-    private GroupStatus ofGroup(Instance at) {
-        return platform.await(at.coordination.stats()).replicas().stream()
-                .map(each -> each.status())
-                .filter(each -> each.group().equals(Memo.REPLICATED.name()))
-                .findAny()
-                .orElseThrow();
-    }
-
-    /** The survivor notices nothing of its disk before its claim closes the logs. */
-    void failInClaim() throws ReflectiveOperationException {
-        List<Instance> lost = threeVoters();
-        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
-        Instance survivor = lost.remove(random.nextInt(3));
-        run(survivor);
-        write(survivor);
-        platform.await(survivor.coordination.kv().put("kept", "1"));
-        platform.pass(Duration.ofSeconds(1));
-        platform.crash(lost);
-        ReadErrors.in(survivor.disk, "store");
-        ReadErrors.in(survivor.disk, "memo");
-        pause();
-        Instance sound = platform.launch(1, "").get(0);
-        run(sound);
-        platform.pass(Duration.ofMinutes(3));
-        assertThat(platform.await(sound.coordination.kv().get("kept"))).isPresent();
-        platform.await("the group answers", () -> reads(sound));
     }
 
     /** No instance that stays runs the group, and later ones may not either. */
@@ -920,7 +724,7 @@ final class GroupRun {
         instances.stream().filter(each -> random.nextBoolean()).forEach(this::run);
     }
 
-    private void run(Instance at) {
+    void run(Instance at) {
         if (withGroup.add(at)) {
             note("run", List.of(at));
             at.coordination.run(Memo.REPLICATED);
@@ -928,13 +732,13 @@ final class GroupRun {
     }
 
     /** Reads first, since a write would hide that the one before it is lost. */
-    private void write(Instance at) {
+    void write(Instance at) {
         if (reads(at) && answer(at.coordination.ask(Memo.REPLICATED).apply("" + ++written)) != null) {
             acknowledged = written;
         }
     }
 
-    private boolean reads(Instance at) {
+    boolean reads(Instance at) {
         String last = answer(at.coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE));
         if (last != null) {
             assertThat(last.isEmpty() ? 0 : Integer.parseInt(last))
@@ -944,11 +748,11 @@ final class GroupRun {
         return last != null;
     }
 
-    private <T> @Nullable T answer(CompletionStage<T> call) {
+    <T> @Nullable T answer(CompletionStage<T> call) {
         return platform.await(call.exceptionally(failure -> null));
     }
 
-    private void pause() {
+    void pause() {
         int millis = PAUSES_MILLIS[random.nextInt(PAUSES_MILLIS.length)];
         story.add(millis + " ms");
         platform.pass(Duration.ofMillis(millis));
@@ -964,7 +768,7 @@ final class GroupRun {
         return chosen;
     }
 
-    private void note(String what, List<Instance> instances) {
+    void note(String what, List<Instance> instances) {
         story.add(what + " " + instances.stream().map(each -> each.number).toList());
     }
 }

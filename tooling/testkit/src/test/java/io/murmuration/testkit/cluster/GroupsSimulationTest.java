@@ -176,7 +176,7 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aClaimHasTheWritesOfVotersWhoseDisksTakeNoMore(long seed) {
-        play(seed, withQuickClaims(), false, GroupRun::fillDisks);
+        play(seed, withQuickClaims(), false, ClaimRun::fillDisks);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -189,14 +189,37 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void andIfNoNodeCanWriteABackup(long seed) {
-        String settings = withQuickClaims() + "\narbiter.url = \"" + FillableArbiter.SCHEME + folder + "\"";
-        play(seed, settings, false, run -> run.fillDisksAndArbiter(folder));
+        play(seed, withFillableArbiter(), false, run -> run.fillDisksAndArbiter(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClaimHasTheStoreOfALogThatWasSetAside(long seed) {
+        play(seed, withFillableArbiter(), false, run -> run.loseWinnerBesideFullArbiter(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void anOnlyVoterWithAFullDiskLetsAnotherInstanceClaim(long seed) {
+        play(seed, withQuickClaims(), false, ClaimRun::fillOnlyDisk);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aSurvivorThatIsLostLateGetsTheWholeWait(long seed) {
+        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, ClaimRun::loseSurvivorLate);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aNodeThatStopsInItsClaimLeavesTheGroupsThatDidNotRun(long seed) {
+        play(seed, withQuickClaims(), false, ClaimRun::stopInClaim);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aClaimWaitsForADeadLearnerThatTheSeedsStillList(long seed) {
-        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, GroupRun::returnLate);
+        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, ClaimRun::returnLate);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -208,34 +231,38 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aNewInstanceWaitsUntilAReturningLearnerCanAnswer(long seed) {
-        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, GroupRun::returnToNewcomer);
+        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, ClaimRun::returnToNewcomer);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aClaimHasTheStoreOfAVoterThatStillWaitsForItsOwnTurn(long seed) {
-        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, GroupRun::returnInTurn);
+        play(seed, transientInstances() + "\nbackup.every = 1 hour", false, ClaimRun::returnInTurn);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aClaimantWhoseDiskFailsLeavesItsStateToTheNext(long seed) {
-        play(seed, withQuickClaims(), false, GroupRun::failInClaim);
+        play(seed, withQuickClaims(), false, ClaimRun::failInClaim);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void thatStateHasTheEntriesThatAGroupHasNotApplied(long seed) {
-        play(seed, withQuickClaims(), false, GroupRun::failBeforeApplying);
+        play(seed, withQuickClaims(), false, ClaimRun::failBeforeApplying);
     }
 
     private String withQuickClaims() {
         return transientInstances() + "\nbackup.every = 1 hour\narbiter.wait-for-voters = 5 s";
     }
 
-    private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<GroupRun> script) {
+    private String withFillableArbiter() {
+        return withQuickClaims() + "\narbiter.url = \"" + FillableArbiter.SCHEME + folder + "\"";
+    }
+
+    private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<ClaimRun> script) {
         try (Platform platform = new Platform(settings)) {
-            GroupRun run = new GroupRun(platform, new SplittableRandom(seed), hasVolumes);
+            ClaimRun run = new ClaimRun(platform, new SplittableRandom(seed), hasVolumes);
             try {
                 script.accept(run);
             } catch (AssertionError | RuntimeException e) {

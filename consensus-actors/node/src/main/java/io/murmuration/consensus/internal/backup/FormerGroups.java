@@ -106,6 +106,11 @@ public final class FormerGroups {
         return known == null || order().compare(copy, known) < 0;
     }
 
+    /** Returns whether a state has more than a log of that cluster. */
+    public boolean isAhead(Copy copy, long cluster, Parking.Log end) {
+        return order().compare(copy, new Copy(cluster, copy.group(), end, copy.parts(), "")) < 0;
+    }
+
     public void offer(Copy copy) {
         Copy dropped = lacks(copy) ? best.put(copy.name(), copy) : copy;
         if (dropped != null) {

@@ -2,7 +2,7 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import io.murmuration.consensus.machine.Chunks;
 import java.util.LinkedHashMap;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The logs that a node has read for other nodes. The list only grows, as they copy from it while
@@ -18,17 +17,33 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadLogs {
 
+    /** What another node wants of the store. */
+    public enum Wanted {
+        NOTHING,
+        END,
+        STATE
+    }
+
+    /**
+     * How much the node has of the store.
+     *
+     * @param applied the index up to which any copy or backup of it has the entries
+     */
+    public record StoreEnd(Parking.Log log, long applied) {
+
+        public static final StoreEnd NONE = new StoreEnd(Parking.Log.NONE, 0);
+    }
+
     private final Map<String, Copy> copies = new LinkedHashMap<>();
     private boolean isCleared;
-    private @Nullable ReplicaFacts store;
+    private StoreEnd store = StoreEnd.NONE;
 
-    /** Returns how far the node's replica of the store is; null unless it runs. */
-    public synchronized @Nullable ReplicaFacts store() {
+    public synchronized StoreEnd store() {
         return store;
     }
 
-    public synchronized void store(ReplicaFacts facts) {
-        store = facts;
+    public synchronized void store(StoreEnd end) {
+        store = end;
     }
 
     public synchronized boolean has(String log) {

@@ -533,8 +533,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, boolean withStore) {
-        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId, into, withStore);
+    public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, ReadLogs.Wanted ofStore) {
+        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId, into, ofStore);
     }
 
     @Override

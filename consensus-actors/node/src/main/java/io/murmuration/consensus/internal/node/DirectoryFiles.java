@@ -111,7 +111,10 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
                         done -> {},
                         closed -> {}));
         node.aside(
-                () -> storage.clustersWithLogs(claim),
+                () -> {
+                    storage.leaveIdleGroups(claim, self.node());
+                    return storage.clustersWithLogs(claim);
+                },
                 clusters -> node.recovery.fetchLogs(clusters, TransientStorage.storeOf(claim), isOvertaken, fetched -> {
                     isFetched.set(true);
                     if (isOvertaken.getAsBoolean()) {

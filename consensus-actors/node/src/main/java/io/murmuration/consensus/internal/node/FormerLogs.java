@@ -3,8 +3,11 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.ReadLogs;
+import io.murmuration.consensus.internal.backup.ReadLogs.StoreEnd;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.LogException;
@@ -12,12 +15,18 @@ import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.session.SessionTable;
+import io.murmuration.consensus.store.Store;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +71,7 @@ public final class FormerLogs {
      * @param isFatal whether to throw a failure. Damage in a log that was set aside never is
      */
     public void offerTo(FormerGroups groups, Predicate<RuntimeException> isFatal) {
-        for (Found each : find()) {
+        for (Found each : find(false)) {
             try {
                 read(each, any -> false).values().forEach(groups::offer);
             } catch (RuntimeException e) {
@@ -76,10 +85,54 @@ public final class FormerLogs {
 
     /** Adds those that are missing. Returns a failure that a repair may end; empty if none. */
     String addTo(ReadLogs read) {
+        return tryAll(find(false), each -> read(each, read::has).forEach(read::add));
+    }
+
+    /**
+     * Notes the end of a log of the store that has more than is noted. Returns like {@link #addTo}.
+     *
+     * @param withOwn whether no replica opens the node's present log meanwhile
+     * @param isAsked whether to add a copy of that log
+     */
+    String addStoreTo(ReadLogs read, boolean withOwn, boolean isAsked) {
+        boolean takesOwn = withOwn && read.store().equals(StoreEnd.NONE);
+        return tryAll(
+                find(true).stream()
+                        .filter(each -> takesOwn || each.place() == Place.ASIDE)
+                        .toList(),
+                each -> {
+                    StoreEnd before = read.store();
+                    try {
+                        // Only the reading is watched, as a large state takes long without the disk.
+                        watch(each, disk -> readStore(disk, read, isAsked), late -> {})
+                                .forEach((key, state) -> read.add(key, copyOf(state, 0)));
+                    } catch (RuntimeException e) {
+                        read.store(before);
+                        throw e;
+                    }
+                });
+    }
+
+    private Map<String, FrozenGroup> readStore(Disk disk, ReadLogs read, boolean isAsked) {
+        return withLog(disk, any -> false, (key, log) -> {
+            Parking.Log end = GroupLogs.endOf(log, List.of());
+            if (!end.isAheadOf(read.store().log())) {
+                return null;
+            }
+            read.store(new StoreEnd(end, Math.min(end.index(), log.hardState().commit())));
+            SessionTable sessions = new SessionTable();
+            return isAsked && !read.has(key)
+                    ? new GroupReplay(new Store(sessions), sessions)
+                            .freeze(log, meta -> log.snapshots().open(meta).chunks())
+                    : null;
+        });
+    }
+
+    private static String tryAll(List<Found> all, Consumer<Found> reading) {
         String unreadable = "";
-        for (Found each : find()) {
+        for (Found each : all) {
             try {
-                read(each, read::has).forEach(read::add);
+                reading.accept(each);
             } catch (RuntimeException e) {
                 log(e);
                 unreadable = e instanceof DamagedLogException ? unreadable : String.valueOf(e.getMessage());
@@ -92,7 +145,7 @@ public final class FormerLogs {
         LOG.error("a log cannot be read for the next cluster: reason={}", failure.getMessage());
     }
 
-    private List<Found> find() {
+    private List<Found> find(boolean ofStore) {
         NodeDirectory directory = logs.directory();
         List<Found> found = new ArrayList<>();
         try {
@@ -112,7 +165,7 @@ public final class FormerLogs {
         } catch (LogException e) {
             found.add(unlisted(e));
         }
-        found.removeIf(each -> each.group().equals(Coordination.STORE));
+        found.removeIf(each -> each.group().equals(Coordination.STORE) != ofStore);
         return found;
     }
 
@@ -124,18 +177,41 @@ public final class FormerLogs {
 
     /** Returns the copy under a key of its log, or nothing. */
     private Map<String, FormerGroups.Copy> read(Found found, Predicate<String> isRead) {
+        return watch(
+                found,
+                disk -> withLog(disk, isRead, (key, log) -> copyOf(found, log)),
+                late -> late.values().forEach(each -> each.parts().clear()));
+    }
+
+    private FormerGroups.@Nullable Copy copyOf(Found found, SegmentedLog log) {
+        SnapshotMeta snapshot = log.snapshot();
+        if (snapshot == null) {
+            return null;
+        }
+        FrozenGroup state = GroupLogs.freeze(found.group(), log, snapshot);
+        return copyOf(
+                found.place() == Place.COPIES ? GroupLogs.asOffered(state) : state,
+                log.recovery().identity().replicaId());
+    }
+
+    private FormerGroups.Copy copyOf(FrozenGroup state, long replica) {
+        FormerGroups one = new FormerGroups(List.of(), logs.directory().folder());
+        one.offer(state, cluster, replica, "the log of this node");
+        return one.all().get(0);
+    }
+
+    private <T> T watch(Found found, Function<Disk, T> reading, Consumer<T> discard) {
         WatchedRead watched = new WatchedRead("group " + found.group(), patienceSeconds);
         try {
-            return watched.await(
-                    found.disk(),
-                    disk -> read(found, disk, isRead),
-                    late -> late.values().forEach(each -> each.parts().clear()));
+            return watched.await(found.disk(), reading, discard);
         } finally {
             patienceSeconds = watched.isGivenUp() ? AFTER_HANG_SECONDS : patienceSeconds;
         }
     }
 
-    private Map<String, FormerGroups.Copy> read(Found found, Disk disk, Predicate<String> isRead) {
+    /** Opens a log of the cluster, and returns what is read of it under its key. */
+    private <T> Map<String, T> withLog(
+            Disk disk, Predicate<String> isRead, BiFunction<String, SegmentedLog, @Nullable T> reading) {
         if (!GroupLogs.hasLog(disk)) {
             return Map.of();
         }
@@ -145,18 +221,8 @@ public final class FormerLogs {
             return Map.of();
         }
         try (SegmentedLog log = SegmentedLog.open(disk, identity, logs.settings(), new SecureRandom())) {
-            SnapshotMeta snapshot = log.snapshot();
-            if (snapshot != null) {
-                FormerGroups one = new FormerGroups(List.of(), logs.directory().folder());
-                FrozenGroup state = GroupLogs.freeze(found.group(), log, snapshot);
-                one.offer(
-                        found.place() == Place.COPIES ? GroupLogs.asOffered(state) : state,
-                        cluster,
-                        identity.replicaId(),
-                        "the log of this node");
-                return Map.of(key, one.all().get(0));
-            }
-            return Map.of();
+            T read = reading.apply(key, log);
+            return read == null ? Map.of() : Map.of(key, read);
         } catch (LogException e) {
             throw GroupLogs.isStillRead(e)
                     ? new IllegalStateException(disk.place() + ": an earlier read has not ended", e)

@@ -254,7 +254,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    private static Parking.Log endOf(SegmentedLog log, List<ReplicaSet> voters) {
+    static Parking.Log endOf(SegmentedLog log, List<ReplicaSet> voters) {
         long index = log.lastIndex();
         return new Parking.Log(log.recovery().identity().replicaId(), index == 0 ? 0 : log.term(index), index, voters);
     }

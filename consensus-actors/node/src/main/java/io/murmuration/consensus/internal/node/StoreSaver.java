@@ -92,7 +92,7 @@ final class StoreSaver {
                             if (facts == null || facts.lastIndex() == 0) {
                                 return CompletableFuture.completedStage(null);
                             }
-                            into.store(facts);
+                            into.store(new ReadLogs.StoreEnd(endOf(facts), facts.appliedIndex()));
                             if (isAsked) {
                                 return give(endOf(facts), into);
                             }
@@ -140,10 +140,12 @@ final class StoreSaver {
     }
 
     private Saved write(Backup all, Parking.Log log, List<String> groups) {
-        if (!storage.saveRunning(all, log)) {
+        List<String> given =
+                groups.stream().filter(each -> all.group(each) != null).toList();
+        if (!storage.saveRunning(all, log, given)) {
             return Saved.NOTHING;
         }
-        return groups.stream().allMatch(each -> all.group(each) != null) ? Saved.ALL_GROUPS : Saved.STORE;
+        return given.equals(groups) ? Saved.ALL_GROUPS : Saved.STORE;
     }
 
     /** After a restart, a replica may have more entries to apply than a backup takes. */

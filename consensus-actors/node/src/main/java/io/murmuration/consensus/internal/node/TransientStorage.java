@@ -22,6 +22,7 @@ import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
+import io.murmuration.consensus.internal.backup.ReadLogs;
 import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
@@ -94,7 +95,11 @@ final class TransientStorage {
         }
 
         boolean isFatal(RuntimeException failure) {
-            return !(failure instanceof DamagedLogException) && lastedNanos("log") < PATIENCE_NANOS;
+            return !(failure instanceof DamagedLogException) && insistsOnLog();
+        }
+
+        boolean insistsOnLog() {
+            return lastedNanos("log") < PATIENCE_NANOS;
         }
 
         /** A backup gets less time. The store is not saved, and the next claimant has less. */
@@ -127,6 +132,9 @@ final class TransientStorage {
 
     /** The end of this node's log that was saved last for the next cluster. */
     private volatile Parking.Log left = Parking.Log.NONE;
+
+    /** The groups of applications whose running replicas were saved with it. */
+    private volatile List<String> leftGroups = List.of();
 
     TransientStorage(
             CoordinationSettings settings,
@@ -289,7 +297,10 @@ final class TransientStorage {
         FormerGroups groups = fetched.groups();
         try {
             String lacking = fetched.isReachable() ? fetched.lacking() : "";
-            if (lacking.isEmpty() && !needsCopiedStore(claim, groups.store(), self.node())) {
+            if (lacking.isEmpty() && !claim.fromReplica()) {
+                addOwnStore(groups);
+            }
+            if (lacking.isEmpty() && !needsCopiedStore(claim, groups, self.node())) {
                 groups.dropStore();
                 lacking = whyNotFound(claim, fetched.storeIndex());
             }
@@ -308,21 +319,46 @@ final class TransientStorage {
         }
     }
 
+    /** A node without a replica may have set the best log of the store aside. */
+    private void addOwnStore(FormerGroups groups) throws IOException {
+        for (long cluster : groups.clusters()) {
+            ReadLogs own = new ReadLogs();
+            String unreadable = new FormerLogs(logs(), cluster).addStoreTo(own, false, true);
+            own.all().forEach(groups::offer);
+            if (!unreadable.isEmpty() && readErrors.insistsOnLog()) {
+                throw new IOException(unreadable);
+            }
+        }
+    }
+
     /**
-     * Tries to write the backup that another node has failed to write, for the next claimant.
-     * Returns whether this claim has the most advanced store only in that copy.
+     * Returns whether only a copy has the most advanced store. It first tries to write the backup
+     * that the other node has not written, for the next claimant.
      */
-    private boolean needsCopiedStore(Claim claim, FormerGroups.@Nullable Copy copy, String node) throws IOException {
+    private boolean needsCopiedStore(Claim claim, FormerGroups groups, String node) throws IOException {
+        FormerGroups.Copy copy = groups.store();
         ClusterRecord former = claim.former();
-        if (copy == null
-                || former == null
-                || copy.cluster() != former.cluster()
-                || !copy.end().isAheadOf(storeOf(claim))) {
+        // A sealed replica lacks nothing.
+        if (copy == null || former == null || (claim.fromReplica() && claim.replica() == null)) {
             return false;
         }
-        return !saveFromHeap(new Backup(headOf(storeIn(copy.frozen()), copy.cluster(), node), List.of(copy.frozen())))
-                && copy.end()
-                        .isAheadOf(endOf(watched().best(former).map(Best::saved).orElse(null), former));
+        boolean isOfFormer = copy.cluster() == former.cluster();
+        if (isOfFormer ? !copy.end().isAheadOf(storeOf(claim)) : storeOf(claim).index() > 0) {
+            return false;
+        }
+        Best best = bestIfReadable(former).orElse(null);
+        if (best != null) {
+            ClusterRecord.Saved saved = best.saved();
+            Parking.Log end = new Parking.Log(0, saved.term(), saved.index(), List.of());
+            boolean isChosen = best.isFinal() || watched().isImported(best.name()) || followsLogs(best, former);
+            if (!groups.isAhead(copy, saved.cluster(), end) || (!isOfFormer && isChosen)) {
+                return false;
+            }
+        }
+        // No claimant looks for a new backup of an earlier cluster.
+        return !isOfFormer
+                || !saveFromHeap(
+                        new Backup(headOf(storeIn(copy.frozen()), copy.cluster(), node), List.of(copy.frozen())));
     }
 
     private static Store storeIn(FrozenGroup state) {
@@ -399,22 +435,51 @@ final class TransientStorage {
         }
     }
 
-    /** Saves the state of running replicas, whose log of the store ends there. */
-    boolean saveRunning(Backup all, Parking.Log end) {
+    /**
+     * Saves the logs of groups that did not run before a claim, as after a restart without a
+     * majority. A node that stops during its claim writes no last backup.
+     */
+    void leaveIdleGroups(Claim claim, String node) {
+        ClusterRecord former = claim.former();
+        GenerationNote note = directory.note();
+        if (former != null
+                && note != null
+                && note.kind() == GenerationNote.Kind.RECORDED
+                && hasIdleGroups()
+                && isBackupReadable(former.cluster())) {
+            leaveLogs(former.cluster(), node, true);
+        }
+    }
+
+    private boolean hasIdleGroups() {
+        try {
+            return directory.groups().stream()
+                    .anyMatch(each -> !each.equals(Coordination.STORE) && !leftGroups.contains(each));
+        } catch (LogException reportedByTheBuild) {
+            return false;
+        }
+    }
+
+    /** Saves the state of the running store, whose log ends there, and of these running groups. */
+    boolean saveRunning(Backup all, Parking.Log end, List<String> groups) {
         boolean isSaved = saveFromHeap(all);
         left = isSaved ? end : left;
+        leftGroups = isSaved ? groups : List.of();
         return isSaved;
     }
 
     /** A backup inherits the groups that it misses, unless the one before it is unreadable. */
     boolean wouldHideBackup(Backup next) {
+        return next.head().missing().stream().anyMatch(each -> next.group(each) == null)
+                && !isBackupReadable(next.head().clusterId());
+    }
+
+    private boolean isBackupReadable(long cluster) {
         try {
-            if (next.head().missing().stream().anyMatch(each -> next.group(each) == null)) {
-                watched().latest(next.head().clusterId());
-            }
-            return false;
-        } catch (IOException awaitedByTheClaim) {
+            watched().latest(cluster);
             return true;
+        } catch (IOException awaitedByTheClaim) {
+            return false;
         }
     }
 
@@ -486,7 +551,7 @@ final class TransientStorage {
                                 groups.all(),
                                 Comparator.comparingLong(each -> each.parts().bytes()))
                         .name();
-                LOG.error("the last backup leaves a group out, whose log stays in {}: group={}", place(), largest);
+                LOG.error("the backup leaves a group out, whose log stays in {}: group={}", place(), largest);
                 groups.removeIf(each -> each.name().equals(largest));
             }
             return false;
@@ -521,17 +586,21 @@ final class TransientStorage {
     }
 
     private boolean hasBetterBackup(Claim claim) throws IOException {
+        return claim.replica() != null
+                && bestIfReadable(claim.former())
+                        .map(Best::saved)
+                        .filter(claim::prefers)
+                        .isPresent();
+    }
+
+    /** A claim that has a log of the store needs no backup. */
+    private Optional<Best> bestIfReadable(@Nullable ClusterRecord former) throws IOException {
         try {
-            return claim.replica() != null
-                    && toContinueFrom()
-                            .best(claim.former())
-                            .map(Best::saved)
-                            .filter(claim::prefers)
-                            .isPresent();
+            return toContinueFrom().best(former);
         } catch (IOException e) {
             readErrors.throwIfRecent(e);
             LOG.warn("the replica continues, as no backup can be compared with it: reason={}", e.getMessage());
-            return false;
+            return Optional.empty();
         }
     }
 
@@ -599,9 +668,10 @@ final class TransientStorage {
     private Built fromBackup(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
             throws IOException {
         ClusterRecord former = claim.former();
-        Optional<Best> found = usable(former);
+        FormerGroups.Copy copy = groups.store();
+        Optional<Best> found = copy == null ? usable(former) : bestIfReadable(former);
         ClusterRecord.Saved named = former == null ? null : former.backup();
-        if (found.isEmpty() && named != null) {
+        if (copy == null && found.isEmpty() && named != null) {
             // The backups may still be on their way, and those of an empty store would replace
             // them.
             throw new IOException(
@@ -609,7 +679,6 @@ final class TransientStorage {
                             + " is missing, and there is no other: put it back, or delete the record to begin"
                             + " with an empty store");
         }
-        FormerGroups.Copy copy = groups.store();
         Best ofStore = copy == null ? found.orElse(null) : null;
         Origin origin = new Origin(wallMicros, found.map(Best::name).orElse(""), ofStore != null && ofStore.isFinal());
         boolean isFirst = copy == null && found.isEmpty() && claim.mayBeginEmpty();
@@ -637,15 +706,19 @@ final class TransientStorage {
             new FormerLogs(logs(), cluster).offerTo(groups, readErrors::isFatal);
         }
         if (backup != null) {
-            long writer = backup.saved().cluster();
-            // An operator has brought or chosen it, or nodes of milestone 4 have written it.
-            boolean followsLogs = !backup.saved().equals(former.backup())
-                    && (former.state() == ClusterRecord.State.CLOSED
-                            || Objects.requireNonNull(backups).isImported(backup.name())
-                            || (writer != former.cluster() && !former.isOver(writer)));
+            boolean followsLogs = followsLogs(backup, former);
             groups.removeIf(each ->
                     followsLogs || (backup.isFinal() && !backup.missing().contains(each.name())));
         }
+    }
+
+    /** An operator has brought or chosen such a backup, or nodes of milestone 4 have written it. */
+    private boolean followsLogs(Best backup, ClusterRecord former) {
+        long writer = backup.saved().cluster();
+        return !backup.saved().equals(former.backup())
+                && (former.state() == ClusterRecord.State.CLOSED
+                        || Objects.requireNonNull(backups).isImported(backup.name())
+                        || (writer != former.cluster() && !former.isOver(writer)));
     }
 
     private <T> T whileOpen(Callable<T> work) throws IOException {

@@ -14,6 +14,7 @@ import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.backup.BackupFolder;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.ReadLogs;
+import io.murmuration.consensus.internal.backup.ReadLogs.Wanted;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.life.LifeSettings;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,11 +117,12 @@ final class VoterNode implements NodeProcess {
                 : new BackupFolder(Path.of(wanted.dir()), cluster, wanted.keep()).latest();
     }
 
-    CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into, boolean withStore) {
+    CompletionStage<String> pauseAndReadGroups(long cluster, ReadLogs into, Wanted ofStore) {
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
         if (saver != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
-            CompletionStage<?> offered =
-                    arbiter == null ? CompletableFuture.completedStage(true) : saver.offer(into, withStore);
+            CompletionStage<?> offered = arbiter == null
+                    ? CompletableFuture.completedStage(true)
+                    : saver.offer(into, ofStore == Wanted.STATE);
             CompletableFuture<?> inTime = offered.toCompletableFuture().copy();
             isPauseWanted = true;
             // The other node waits only so long for an answer. After a refusal, it asks again.
@@ -144,9 +147,25 @@ final class VoterNode implements NodeProcess {
         } else {
             awaitPause(closed);
         }
+        return closed.thenComposeAsync(now -> read(cluster, into, arbiter == null ? Wanted.NOTHING : ofStore), node);
+    }
+
+    private CompletionStage<String> read(long cluster, ReadLogs into, Wanted ofStore) {
+        Runnable giveBack = ofStore == Wanted.NOTHING ? null : life.lendLog();
+        FormerLogs former = new FormerLogs(logs, cluster);
+        Supplier<String> reading = () -> {
+            String why =
+                    ofStore == Wanted.NOTHING ? "" : former.addStoreTo(into, giveBack != null, ofStore == Wanted.STATE);
+            String ofGroups = former.addTo(into);
+            return why.isEmpty() ? ofGroups : why;
+        };
         Executor aside = node.getContext().getSystem().dispatchers().lookup(Aside.WORK);
-        return closed.thenApplyAsync(
-                now -> directory.whileOpen(() -> new FormerLogs(logs, cluster).addTo(into)), aside);
+        return CompletableFuture.supplyAsync(() -> directory.whileOpen(reading), aside)
+                .whenComplete((done, failure) -> {
+                    if (giveBack != null) {
+                        node.execute(giveBack);
+                    }
+                });
     }
 
     void resumeGroups() {

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.recovery;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
@@ -32,18 +33,18 @@ import org.slf4j.LoggerFactory;
 /**
  * Gets the most advanced log of each group of an application from the other nodes, for the next
  * cluster. It asks all of them for their {@link LogOffer}, and copies one log of each group. The
- * node with most of the store saves that, if this one has less. Only the node's actor uses it.
+ * node with most of the store gives that, if this one has less. Only the node's actor uses it.
  */
 public final class LogFetch {
 
     /**
      * The result of a fetch.
      *
-     * @param groups with the store if a node has failed to put that into a backup
+     * @param groups with the store if a node has not put that into a backup
      * @param lacking why a better log has not arrived; empty if none is known
      * @param isReachable whether that log is on a node that has answered, so that this claim must
      *     not drop it. The next one waits for that node, unless it has had its time
-     * @param storeIndex up to which a store that another node has given is applied; 0 for none
+     * @param storeIndex up to which another node has given the newest cluster's store; 0 for none
      */
     public record Result(FormerGroups groups, String lacking, boolean isReachable, long storeIndex) {}
 
@@ -77,6 +78,17 @@ public final class LogFetch {
 
     private record Source(DiscoveredNode node, long cluster) {}
 
+    /** A log of the store. Its age is 0 for the newest cluster, whose logs come first. */
+    private record StoreLog(int age, Parking.Log end) {
+
+        boolean isAheadOf(StoreLog other) {
+            if (end.index() == 0 || other.end.index() == 0) {
+                return end.index() > 0;
+            }
+            return age == other.age ? end.isAheadOf(other.end) : age < other.age;
+        }
+    }
+
     /** A log in an offer. Its copy has the parts that have arrived. */
     private record Row(DiscoveredNode node, long offer, int firstPart, int parts, Copy copy) {}
 
@@ -103,11 +115,10 @@ public final class LogFetch {
     /** Why offers lack a log. A failing disk gets as much time as a silent node. */
     private final Map<Source, String> unreadable = new LinkedHashMap<>();
 
-    /** The ends of the other nodes' logs of the store, in the newest cluster. */
-    private final Map<Source, Parking.Log> stores = new LinkedHashMap<>();
+    private final Map<Source, StoreLog> stores = new LinkedHashMap<>();
 
-    /** The end of the best one that this node or the arbiter has; null if it wants none. */
-    private Parking.@Nullable Log store;
+    /** The best one that this node or the arbiter has; null if it wants none. */
+    private @Nullable StoreLog store;
 
     private long storeIndex;
 
@@ -133,9 +144,9 @@ public final class LogFetch {
         rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
     }
 
-    /** @param own how much of the store this node has; null if it takes no other */
+    /** @param own how much it has of the newest cluster's store; null if it takes no other */
     void start(Parking.@Nullable Log own) {
-        store = own;
+        store = own == null ? null : new StoreLog(0, own);
         askNewMembers();
         // The timer must not keep the copies in the heap.
         List<String> slow = awaited;
@@ -229,13 +240,14 @@ public final class LogFetch {
         } else {
             unreadable.remove(new Source(node, cluster));
         }
-        Parking.Log ofStore = new Parking.Log(0, in.getLong(), in.getLong(), List.of());
+        StoreLog ofStore = new StoreLog(
+                groups.clusters().indexOf(cluster), new Parking.Log(0, in.getLong(), in.getLong(), List.of()));
         long applied = in.getLong();
-        if (withStore) {
-            store = ofStore;
-            storeIndex = applied;
-        } else if (cluster == groups.clusters().get(0)) {
+        if (!withStore) {
             stores.put(new Source(node, cluster), ofStore);
+        } else if (store != null && ofStore.isAheadOf(store)) {
+            store = ofStore;
+            storeIndex = ofStore.age() == 0 ? applied : 0;
         }
         for (int first = 1; in.hasRemaining(); ) {
             byte[] name = new byte[in.get()];
@@ -254,7 +266,9 @@ public final class LogFetch {
         if (!awaited.isEmpty() || asksForStore()) {
             return;
         }
-        rows.removeIf(row -> !groups.lacks(row.copy()));
+        // A node also offers the store that another claimant has asked for.
+        rows.removeIf(row ->
+                !groups.lacks(row.copy()) || (store == null && row.copy().name().equals(Coordination.STORE)));
         Row next = rows.poll();
         if (!obstacle.isEmpty()) {
             groups.clear();
@@ -273,7 +287,7 @@ public final class LogFetch {
 
     /** Such a node may still wait for its own turn, or may have returned during this claim. */
     private boolean asksForStore() {
-        Parking.Log own = store;
+        StoreLog own = store;
         Source best = stores.entrySet().stream()
                 .filter(each ->
                         own != null && obstacle.isEmpty() && each.getValue().isAheadOf(own))

@@ -4,9 +4,9 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
 import io.murmuration.consensus.internal.backup.ReadLogs;
+import io.murmuration.consensus.internal.backup.ReadLogs.Wanted;
 import io.murmuration.consensus.internal.client.GroupClient;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,15 +25,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives the logs of this node's groups of applications to a node that builds the next cluster,
  * which asks with a {@link LogFetch}. The groups pause meanwhile, so that they acknowledge nothing
- * that the copy lacks. The store goes into a backup, or is among them if that fails. Only the
- * node's actor uses it.
+ * that the copy lacks. A running store goes into a backup. It is among the logs if that fails, as
+ * is a closed one. Only the node's actor uses it.
  *
  * <pre>
  *   request   CopyState for the store: the cluster and 0, the cluster and -1 to get the store
  *             too, or the id of the offer and a part from 1
  *   answer    for 0 and -1: empty while the logs are read, and then 8 id, 4 length, why a log is
  *             unreadable, the store, and a row for each log
- *   store     8 last term   8 last index   8 applied index; all 0 if no replica runs
+ *   store     8 last term   8 last index   8 applied index; all 0 if the node has none
  *   row       1 length, name   8 index   8 term   8 version   8 replica   8 last index   4 parts
  * </pre>
  */
@@ -75,7 +75,9 @@ final class LogOffer {
             if (reading == null || (asksForStore && !withStore)) {
                 withStore |= asksForStore;
                 beganNanos = askedNanos;
-                reading = node.pauseAndReadGroups(cluster, logs, withStore).toCompletableFuture();
+                logs.store(ReadLogs.StoreEnd.NONE);
+                Wanted ofStore = withStore ? Wanted.STATE : isHeld.getAsBoolean() ? Wanted.NOTHING : Wanted.END;
+                reading = node.pauseAndReadGroups(cluster, logs, ofStore).toCompletableFuture();
             }
             if (!reading.isDone()) {
                 return askedNanos - beganNanos < READ_NANOS ? new byte[0] : rows(id, logs, "a read has not ended");
@@ -199,7 +201,7 @@ final class LogOffer {
 
     private static byte[] rows(long id, ReadLogs logs, String unreadable) {
         List<Copy> copies = logs.all();
-        ReplicaFacts store = logs.store();
+        ReadLogs.StoreEnd store = logs.store();
         byte[] why = unreadable.getBytes(StandardCharsets.UTF_8);
         ByteBuffer rows = ByteBuffer.allocate(4 * Long.BYTES
                         + Integer.BYTES
@@ -210,9 +212,9 @@ final class LogOffer {
                 .putLong(id)
                 .putInt(why.length)
                 .put(why)
-                .putLong(store == null ? 0 : store.lastTerm())
-                .putLong(store == null ? 0 : store.lastIndex())
-                .putLong(store == null ? 0 : store.appliedIndex());
+                .putLong(store.log().term())
+                .putLong(store.log().index())
+                .putLong(store.applied());
         for (Copy each : copies) {
             rows.put((byte) each.name().length())
                     .put(each.name().getBytes(StandardCharsets.US_ASCII))

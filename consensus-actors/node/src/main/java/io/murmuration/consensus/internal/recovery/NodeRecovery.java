@@ -94,10 +94,8 @@ public final class NodeRecovery {
         /**
          * Stops the groups of applications in that cluster, and reads the node's logs of them.
          * Completes with the reason why one is unreadable; empty if none is.
-         *
-         * @param withStore whether to put the store into a backup, or else among those logs
          */
-        CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, boolean withStore);
+        CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, ReadLogs.Wanted ofStore);
 
         void resumeGroups();
 

@@ -1,0 +1,299 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The scripts in which a claim must find the writes that another node has. */
+final class ClaimRun extends GroupRun {
+
+    ClaimRun(Platform platform, SplittableRandom random, boolean hasVolumes) {
+        super(platform, random, hasVolumes);
+    }
+
+    /** The only sound disk is that of a voter that lags, or of a new instance. */
+    void fillDisks() {
+        fillDisks(() -> "");
+    }
+
+    /** The first instances reach the arbiter through a link, which then breaks or is empty. */
+    void fillDisksAndBreak(Path link) throws IOException {
+        Path arbiter = link.toRealPath();
+        fillDisks(() -> {
+            try {
+                Files.delete(link);
+                story.add(
+                        random.nextBoolean()
+                                ? "break " + Files.createFile(link)
+                                : "unmount " + Files.createDirectory(link));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return "murmuration.consensus.arbiter.url = \"" + arbiter + "\"";
+        });
+    }
+
+    /** The arbiter has no room either. No backup has the store, so it must not wait for voters. */
+    void fillDisksAndArbiter(Path arbiter) {
+        Instance lagging = fillTwoDisks();
+        FillableArbiter.fill(arbiter);
+        List<Instance> sound = random.nextBoolean()
+                ? List.of(platform.restart(lagging))
+                : platform.launch(3, "murmuration.consensus.expect = 3");
+        Predicate<Instance> claims = each -> each.waiting.contains("this node founds a cluster");
+        platform.pass(Duration.ofSeconds(5));
+        platform.await("one claims", () -> sound.stream().anyMatch(claims));
+        Instance claimant = sound.stream().filter(claims).findFirst().orElseThrow();
+        platform.crash(sound.stream().filter(each -> each != claimant).toList());
+        findWritesAt(claimant);
+    }
+
+    /** @param whenFull returns further settings for the instance with a sound disk */
+    private void fillDisks(Supplier<String> whenFull) {
+        Instance lagging = fillTwoDisks();
+        String more = whenFull.get();
+        findWritesAt(
+                random.nextBoolean()
+                        ? platform.restart(lagging, more)
+                        : platform.launch(1, more).get(0));
+    }
+
+    /** Returns the third voter, which has crashed before the last writes. */
+    private Instance fillTwoDisks() {
+        List<Instance> full = threeVoters();
+        full.forEach(this::run);
+        platform.pass(UNTIL_GIVEN);
+        Instance lagging = full.remove(random.nextInt(3));
+        platform.crash(List.of(lagging));
+        platform.await(full.get(0).coordination.kv().put("kept", "1"));
+        write(full.get(0));
+        full.forEach(each -> each.disk.fill());
+        answer(full.get(0).coordination.kv().put("refused", "x".repeat(500_000)));
+        return lagging;
+    }
+
+    private void findWritesAt(Instance sound) {
+        note("sound", List.of(sound));
+        run(sound);
+        platform.pass(Duration.ofMinutes(2));
+        platform.await("it writes", () -> answer(sound.coordination.kv().put("next", "1")) != null);
+        assertThat(platform.await(sound.coordination.kv().get("kept"))).isPresent();
+        platform.await("the group answers", () -> reads(sound));
+        assertThat(acknowledged).isPositive();
+    }
+
+    void returnLate() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance survivor = lost.remove(random.nextInt(3));
+        Instance spare = platform.start(1).get(0);
+        run(spare);
+        write(spare);
+        platform.crash(lost);
+        platform.pass(Duration.ofSeconds(random.nextInt(20)));
+        platform.crash(List.of(spare));
+        platform.listed.add(Links.address(spare.number));
+        if (random.nextBoolean()) {
+            note("restart", List.of(survivor));
+            platform.crash(List.of(survivor));
+            platform.restart(survivor);
+        }
+        platform.pass(Duration.ofSeconds(35 + random.nextInt(50)));
+        Instance back = platform.restart(spare);
+        run(back);
+        platform.await("the group answers", () -> reads(back));
+    }
+
+    /** The claimant is a new process, and the learner's start is slow or fails once. */
+    void returnToNewcomer() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance spare = platform.start(1).get(0);
+        run(spare);
+        write(spare);
+        platform.await(spare.coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+        platform.crash(lost);
+        platform.crash(List.of(spare));
+        platform.listed.add(Links.address(spare.number));
+        Instance newcomer = platform.launch(1, "").get(0);
+        platform.pass(Duration.ofSeconds(20 + random.nextInt(30)));
+        platform.startsConsensus = false;
+        Instance back = platform.restart(spare);
+        platform.pass(Duration.ofSeconds(1 + random.nextInt(20)));
+        if (random.nextBoolean()) {
+            note("crash", List.of(back));
+            platform.crash(List.of(back));
+            platform.pass(Duration.ofSeconds(random.nextInt(20)));
+            back = platform.restart(back);
+        }
+        back.coordination.start();
+        run(newcomer);
+        platform.pass(UNTIL_GIVEN.multipliedBy(3));
+        platform.await("the group answers", () -> reads(newcomer));
+        assertThat(platform.await(newcomer.coordination.kv().get("kept"))).isPresent();
+    }
+
+    /** Each process counts the wait for the other voters from its own start. */
+    void returnInTurn() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        platform.await(lost.get(0).coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+        platform.crash(lost);
+        lost.forEach(each -> platform.listed.add(Links.address(each.number)));
+        Instance first = platform.launch(1, "").get(0);
+        platform.pass(Duration.ofSeconds(40 + random.nextInt(70)));
+        platform.restart(lost.get(random.nextInt(3)));
+        platform.pass(Duration.ofMinutes(3));
+        assertThat(platform.await(first.coordination.kv().get("kept"))).isPresent();
+    }
+
+    /** The survivor cannot tell that its answer was lost, so its last entry may be committed. */
+    void failBeforeApplying() throws ReflectiveOperationException {
+        List<Instance> lost = threeVoters();
+        lost.forEach(this::run);
+        platform.pass(UNTIL_GIVEN);
+        Instance leader = lost.stream()
+                .filter(each -> ofGroup(each).role().equals("leader"))
+                .findAny()
+                .orElseThrow();
+        write(leader);
+        List<Instance> followers = lost.stream().filter(each -> each != leader).toList();
+        followers.forEach(each -> platform.links.cutOneWay(each.number, leader.number));
+        leader.coordination.ask(Memo.REPLICATED).apply("" + ++written);
+        platform.pass(Duration.ofMillis(50));
+        Instance survivor = followers.get(random.nextInt(2));
+        lost.remove(survivor);
+        platform.crash(lost);
+        assertThat(ofGroup(survivor).lastIndex())
+                .isGreaterThan(ofGroup(survivor).appliedIndex());
+        acknowledged = written;
+        ReadErrors.in(survivor.disk, "store");
+        ReadErrors.in(survivor.disk, "memo");
+        Instance sound = platform.launch(1, "").get(0);
+        run(sound);
+        platform.pass(Duration.ofMinutes(3));
+        platform.await("the group answers", () -> reads(sound));
+    }
+
+    private GroupStatus ofGroup(Instance at) {
+        return platform.await(at.coordination.stats()).replicas().stream()
+                .map(each -> each.status())
+                .filter(each -> each.group().equals(Memo.REPLICATED.name()))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** The survivor notices nothing of its disk before its claim closes the logs. */
+    void failInClaim() throws ReflectiveOperationException {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance survivor = lost.remove(random.nextInt(3));
+        run(survivor);
+        write(survivor);
+        platform.await(survivor.coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+        platform.crash(lost);
+        ReadErrors.in(survivor.disk, "store");
+        ReadErrors.in(survivor.disk, "memo");
+        pause();
+        Instance sound = platform.launch(1, "").get(0);
+        run(sound);
+        platform.pass(Duration.ofMinutes(3));
+        assertThat(platform.await(sound.coordination.kv().get("kept"))).isPresent();
+        platform.await("the group answers", () -> reads(sound));
+    }
+
+    void fillOnlyDisk() {
+        Instance only = platform.start(1).get(0);
+        run(only);
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        keep(only);
+        only.disk.fill();
+        answer(only.coordination.kv().put("refused", "x".repeat(500_000)));
+        pause();
+        findWritesAt(platform.launch(1, "").get(0));
+    }
+
+    /** Only logs that were set aside then have the writes. An operator may delete all backups. */
+    void loseWinnerBesideFullArbiter(Path arbiter) throws IOException {
+        fillTwoDisks();
+        List<Instance> full = List.copyOf(platform.running);
+        FillableArbiter.fill(arbiter);
+        if (random.nextBoolean()) {
+            story.add("delete the backups");
+            try (Stream<Path> files = Files.list(arbiter)) {
+                assertThat(files.filter(each -> each.toString().endsWith(".backup"))
+                                .toList())
+                        .isNotEmpty()
+                        .allMatch(each -> each.toFile().delete());
+            }
+        }
+        Instance winner = platform.launch(1, "").get(0);
+        findWritesAt(winner);
+        platform.crash(List.of(winner));
+        if (random.nextBoolean()) {
+            findWritesAt(platform.launch(1, "").get(0));
+        } else {
+            platform.crash(full);
+            full.get(0).disk.free();
+            findWritesAt(platform.restart(full.get(0)));
+        }
+    }
+
+    /** The other voters have used most of their time up. */
+    void loseSurvivorLate() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance survivor = lost.remove(random.nextInt(3));
+        run(survivor);
+        keep(survivor);
+        platform.crash(lost);
+        lost.forEach(each -> platform.listed.add(Links.address(each.number)));
+        Instance newcomer = platform.launch(1, "").get(0);
+        platform.pass(Duration.ofSeconds(90 + random.nextInt(25)));
+        platform.crash(List.of(survivor));
+        platform.listed.add(Links.address(survivor.number));
+        platform.pass(Duration.ofSeconds(70 + random.nextInt(30)));
+        run(platform.restart(survivor));
+        platform.pass(Duration.ofMinutes(1));
+        findWritesAt(newcomer);
+    }
+
+    /** The group cannot start again without a majority of the store. */
+    void stopInClaim() {
+        List<Instance> lost = threeVoters();
+        platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
+        Instance survivor = lost.remove(random.nextInt(3));
+        run(survivor);
+        keep(survivor);
+        platform.crash(List.copyOf(platform.running));
+        Instance back = platform.restart(survivor);
+        run(back);
+        Instance next = platform.launch(1, "").get(0);
+        platform.awaitExactly(() -> back.waiting.contains("this node writes a backup"));
+        platform.cutOff(List.of(next), true);
+        platform.pass(Duration.ofMillis(1_000 + random.nextInt(8_000)));
+        assertThat(back.waiting).contains("this node founds a cluster");
+        platform.stop(List.of(back));
+        findWritesAt(next);
+    }
+
+    private void keep(Instance at) {
+        write(at);
+        platform.await(at.coordination.kv().put("kept", "1"));
+        platform.pass(Duration.ofSeconds(1));
+    }
+}
