@@ -103,7 +103,7 @@ public final class FormerLogs {
                 each -> {
                     StoreEnd before = read.store();
                     try {
-                        // Only the reading is watched, as a large state takes long without the disk.
+                        // The copying is not watched, as it takes long without calling the disk.
                         watch(each, disk -> readStore(disk, read, isAsked), late -> {})
                                 .forEach((key, state) -> read.add(key, copyOf(state, 0)));
                     } catch (RuntimeException e) {
