@@ -169,7 +169,7 @@ class NodeRecoveryTest {
         }
 
         @Override
-        public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, boolean withStore) {
+        public CompletionStage<String> pauseAndReadGroups(long clusterId, ReadLogs into, ReadLogs.Wanted ofStore) {
             readable.forEach(each -> into.add(each.name(), each));
             readable.clear();
             return CompletableFuture.completedStage(unreadable);
