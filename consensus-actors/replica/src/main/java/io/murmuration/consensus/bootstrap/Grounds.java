@@ -47,8 +47,14 @@ final class Grounds {
 
     private long awaitedNanos;
 
-    /** The time of the outage that does not count as the absence of a replica that has answered. */
-    private final Map<Address, Long> excusedNanos = new LinkedHashMap<>();
+    /**
+     * A replica that has answered during the outage.
+     *
+     * @param excusedNanos the part of the outage that does not count as its absence
+     */
+    private record Answered(Address address, long excusedNanos) {}
+
+    private final Map<Long, Answered> answered = new LinkedHashMap<>();
 
     private long watchedNanos;
 
@@ -74,14 +80,14 @@ final class Grounds {
             hold = false;
             replicasAhead = 0;
             restartNanos = null;
-            excusedNanos.clear();
+            answered.clear();
         }
         excuseAnswering(seen);
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen) + (hasFailedNode(seen) ? 1 : 0));
         if (hasRestartingVoter(seen)) {
             undeclaredNanos = now;
         }
-        awaitLogs(seen.fleet(), Objects.requireNonNullElse(seeds, List.of()), now);
+        awaitLogs(seen, Objects.requireNonNullElse(seeds, List.of()), now);
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
@@ -115,16 +121,23 @@ final class Grounds {
         long passed = calls.watchedNanos() - watchedNanos;
         watchedNanos = calls.watchedNanos();
         for (Instance each : seen.fleet().instances()) {
-            if (seen.survey().hasAnswered(each.advertisement().replicaId())) {
-                excusedNanos.merge(each.member().address(), watchedNanos, (before, any) -> before + passed);
+            long replica = each.advertisement().replicaId();
+            if (seen.survey().hasAnswered(replica)) {
+                Answered before = answered.get(replica);
+                long excused = before == null ? watchedNanos : before.excusedNanos() + passed;
+                answered.put(replica, new Answered(each.member().address(), excused));
             }
         }
     }
 
-    private boolean hasHadItsTime(Address absent) {
-        long excused = excusedNanos.entrySet().stream()
-                .filter(each -> absent.isSameAs(each.getKey()))
-                .mapToLong(Map.Entry::getValue)
+    /** A replica that is away may return at any address that no voter has. */
+    private boolean hasHadItsTime(Address absent, Survey survey) {
+        ClusterRecord record = calls.record();
+        boolean isOfVoter = record != null && record.voters.stream().anyMatch(absent::isSameAs);
+        long excused = answered.entrySet().stream()
+                .filter(each -> absent.isSameAs(each.getValue().address())
+                        || (!isOfVoter && !survey.hasAnswered(each.getKey())))
+                .mapToLong(each -> each.getValue().excusedNanos())
                 .max()
                 .orElse(0);
         return watchedNanos - excused >= settings.returnNanos();
@@ -182,7 +195,7 @@ final class Grounds {
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
                     + " voters have";
         }
-        if (awaited != null && !hasHadItsTime(awaited)) {
+        if (awaited != null && !hasHadItsTime(awaited, seen.survey())) {
             return "the store has lost its majority, and waits for the instance at " + awaited + " for "
                     + settings.returnNanos() / SECOND + " s, as it may have logs";
         }
@@ -280,7 +293,7 @@ final class Grounds {
     /** Returns a voter that the seeds list, that does not answer, and whose time is not over. */
     private @Nullable Address mayReturn(ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
         return record.voters.stream()
-                .filter(voter -> !hasHadItsTime(voter))
+                .filter(voter -> !hasHadItsTime(voter, seen.survey()))
                 .filter(voter -> seeds == null || seeds.stream().anyMatch(voter::isSameAs))
                 .filter(voter -> seen.fleet().listed(List.of(voter)).stream().noneMatch(each -> answers(each, seen)))
                 .findFirst()
@@ -291,10 +304,12 @@ final class Grounds {
      * A silent instance may be a learner with more of the store than this node, or with the only
      * log of an application's group. Once it is back, its replica needs a moment to answer.
      */
-    private void awaitLogs(Fleet fleet, List<Address> seeds, long now) {
+    private void awaitLogs(Situation seen, List<Address> seeds, long now) {
         ClusterRecord record = calls.record();
         for (Address seed : seeds) {
-            if (record != null && mayHaveLogs(seed, record.cluster, fleet) && !hasHadItsTime(seed)) {
+            if (record != null
+                    && mayHaveLogs(seed, record.cluster, seen.fleet())
+                    && !hasHadItsTime(seed, seen.survey())) {
                 awaited = seed;
                 awaitedNanos = now;
                 return;

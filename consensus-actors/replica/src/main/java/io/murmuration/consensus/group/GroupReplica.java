@@ -665,7 +665,8 @@ public final class GroupReplica {
             } else if (message instanceof HeartbeatReply reply) {
                 long onDisk = context.diskHeldBytes();
                 effects.send(reply.holding(settings.heap().stateBytes(), onDisk == Long.MAX_VALUE ? 0 : onDisk));
-            } else {
+            } else if (!(diskFull && isOnlyVoter())) {
+                // Such a voter is silent, as learners that hear a leader claim nothing.
                 effects.send(message);
             }
         }

@@ -52,6 +52,8 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String NODE = "node";
     private static final String GROUPS = "groups";
     private static final String MOVING = "/moving";
+
+    private static final String RESET = "reset";
     private static final String COPY = NodeStorage.ASIDE + "copy";
     private static final String COPIES = COPY + "/" + GROUPS;
     private static final String NEXT = "/next/";
@@ -649,7 +651,7 @@ public final class NodeDirectory implements AutoCloseable {
             String groups = each + "/" + GROUPS;
             try {
                 List<String> names = place.namesIn(each);
-                if (names.contains(NODE) && (names.contains(GROUPS) || place.has(groups))) {
+                if (names.contains(NODE) && !names.contains(RESET) && (names.contains(GROUPS) || place.has(groups))) {
                     place.namesIn(groups)
                             .forEach(group -> action.accept(group, () -> folderAside(groups + "/" + group)));
                 }
@@ -861,7 +863,12 @@ public final class NodeDirectory implements AutoCloseable {
                     null);
         }
         try {
+            boolean hasArbiter = note != null;
             String into = moveAside(false);
+            // A claim would prefer these logs to the backup that the operator chooses.
+            for (String each : hasArbiter ? place.asides() : List.<String>of()) {
+                place.folder(each + "/" + RESET);
+            }
             if (place.top().list().contains(JOINS_ONLY)) {
                 place.top().delete(JOINS_ONLY);
                 place.top().syncDirectory();

@@ -219,12 +219,13 @@ final class ClaimRun extends GroupRun {
     void fillOnlyDisk() {
         Instance only = platform.start(1).get(0);
         run(only);
+        List<Instance> learner = platform.start(random.nextInt(2));
         platform.pass(UNTIL_GIVEN); // The first backup is written meanwhile.
         keep(only);
         only.disk.fill();
         answer(only.coordination.kv().put("refused", "x".repeat(500_000)));
         pause();
-        findWritesAt(platform.launch(1, "").get(0));
+        findWritesAt(learner.isEmpty() ? platform.launch(1, "").get(0) : learner.get(0));
     }
 
     /** Only logs that were set aside then have the writes. An operator may delete all backups. */
@@ -265,9 +266,11 @@ final class ClaimRun extends GroupRun {
         Instance newcomer = platform.launch(1, "").get(0);
         platform.pass(Duration.ofSeconds(90 + random.nextInt(25)));
         platform.crash(List.of(survivor));
-        platform.listed.add(Links.address(survivor.number));
+        boolean moves = random.nextBoolean();
+        story.add(moves ? "move" : "stay");
+        platform.listed.add(Links.address(moves ? newcomer.number + 1 : survivor.number));
         platform.pass(Duration.ofSeconds(70 + random.nextInt(30)));
-        run(platform.restart(survivor));
+        run(moves ? platform.launch(survivor.disk.afterCrash()) : platform.restart(survivor));
         platform.pass(Duration.ofMinutes(1));
         findWritesAt(newcomer);
     }

@@ -201,7 +201,7 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void anOnlyVoterWithAFullDiskLetsAnotherInstanceClaim(long seed) {
-        play(seed, withQuickClaims(), false, ClaimRun::fillOnlyDisk);
+        play(seed, withQuickClaims() + "\nautopilot.voters = 1", false, ClaimRun::fillOnlyDisk);
     }
 
     @ParameterizedTest(name = "seed {0}")

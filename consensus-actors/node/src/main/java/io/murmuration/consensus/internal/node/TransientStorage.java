@@ -350,8 +350,9 @@ final class TransientStorage {
         if (best != null) {
             ClusterRecord.Saved saved = best.saved();
             Parking.Log end = new Parking.Log(0, saved.term(), saved.index(), List.of());
-            boolean isChosen = best.isFinal() || watched().isImported(best.name()) || followsLogs(best, former);
-            if (!groups.isAhead(copy, saved.cluster(), end) || (!isOfFormer && isChosen)) {
+            boolean isChosen = followsLogs(best, former)
+                    || (!isOfFormer && (best.isFinal() || watched().isImported(best.name())));
+            if (!groups.isAhead(copy, saved.cluster(), end) || (isChosen && !claim.fromReplica())) {
                 return false;
             }
         }

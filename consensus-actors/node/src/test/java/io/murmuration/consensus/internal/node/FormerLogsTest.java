@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.ReadLogs;
@@ -41,6 +42,24 @@ class FormerLogsTest {
 
     private String names() {
         return String.join("", read.all().stream().map(FormerGroups.Copy::name).toList());
+    }
+
+    @Test
+    void aClaimFindsNoLogsInADirectoryThatAnOperatorHasReset(@TempDir Path folder) throws IOException {
+        try (NodeDirectory directory = NodeDirectory.open(folder)) {
+            withThreeGroups(directory);
+            directory.setAside("a test");
+            withThreeGroups(directory);
+            directory.note(new GenerationNote(GenerationNote.Kind.RECORDED, 1, 1, 2, CLUSTER, ""));
+        }
+
+        NodeDirectory.reset(folder, true);
+
+        try (NodeDirectory directory = NodeDirectory.open(folder)) {
+            assertThat(new FormerLogs(new GroupLogs(directory, LogSettings.DEFAULT), CLUSTER).addTo(read))
+                    .isEmpty();
+        }
+        assertThat(names()).isEmpty();
     }
 
     /** A link to itself fails each call, as a bad sector does. */
