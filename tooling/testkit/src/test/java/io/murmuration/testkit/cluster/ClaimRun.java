@@ -228,6 +228,32 @@ final class ClaimRun extends GroupRun {
         findWritesAt(learner.isEmpty() ? platform.launch(1, "").get(0) : learner.get(0));
     }
 
+    /** No other instance comes, and backups are due every ten seconds. */
+    void fillAndFreeOnlyDisk(Path arbiter) throws IOException {
+        Instance only = platform.start(1).get(0);
+        run(only);
+        keep(only);
+        platform.await(only.coordination.kv().put("in no backup", "1"));
+        only.disk.fill();
+        answer(only.coordination.kv().put("refused", "x".repeat(500_000)));
+        platform.pass(Duration.ofSeconds(30));
+        List<Path> whileFull = backupsIn(arbiter);
+        platform.pass(Duration.ofSeconds(30 + random.nextInt(60)));
+        assertThat(backupsIn(arbiter)).isEqualTo(whileFull);
+        only.disk.free();
+        findWritesAt(only);
+        platform.pass(Duration.ofSeconds(30));
+        assertThat(backupsIn(arbiter)).isNotEqualTo(whileFull);
+    }
+
+    private static List<Path> backupsIn(Path arbiter) throws IOException {
+        try (Stream<Path> files = Files.list(arbiter)) {
+            return files.filter(each -> each.toString().endsWith(".backup"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Only logs that were set aside then have the writes. An operator may delete all backups. */
     void loseWinnerBesideFullArbiter(Path arbiter) throws IOException {
         fillTwoDisks();
@@ -235,12 +261,9 @@ final class ClaimRun extends GroupRun {
         FillableArbiter.fill(arbiter);
         if (random.nextBoolean()) {
             story.add("delete the backups");
-            try (Stream<Path> files = Files.list(arbiter)) {
-                assertThat(files.filter(each -> each.toString().endsWith(".backup"))
-                                .toList())
-                        .isNotEmpty()
-                        .allMatch(each -> each.toFile().delete());
-            }
+            assertThat(backupsIn(arbiter))
+                    .isNotEmpty()
+                    .allMatch(each -> each.toFile().delete());
         }
         Instance winner = platform.launch(1, "").get(0);
         findWritesAt(winner);

@@ -206,6 +206,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void withoutOneItPilesNoBackupsUpAndGoesOnWhenThereIsRoom(long seed) {
+        play(seed, transientInstances(), false, run -> run.fillAndFreeOnlyDisk(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void aSurvivorThatIsLostLateGetsTheWholeWait(long seed) {
         play(seed, transientInstances() + "\nbackup.every = 1 hour", false, ClaimRun::loseSurvivorLate);
     }

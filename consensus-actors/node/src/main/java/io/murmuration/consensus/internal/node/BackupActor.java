@@ -73,6 +73,11 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     private final Parts parts;
     private boolean leads;
     private boolean busy;
+    private boolean isDiskFull;
+
+    /** Such a leader cannot name a backup in the record, and so deletes no older one. */
+    private boolean hasSavedWithFullDisk;
+
     /** Whether {@link #dueNanos} is known. */
     private boolean scheduled;
 
@@ -99,12 +104,17 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         if (published.event() instanceof GroupEvent.LeaderChanged changed) {
             leads = changed.role() == Role.LEADER && changed.ready();
             scheduled &= leads;
+        } else if (published.event() instanceof GroupEvent.DiskFull) {
+            isDiskFull = true;
+        } else if (published.event() instanceof GroupEvent.DiskFreed) {
+            isDiskFull = false;
+            hasSavedWithFullDisk = false;
         }
         return this;
     }
 
     private Behavior<Command> onTick() {
-        if (!leads || busy) {
+        if (!leads || busy || hasSavedWithFullDisk) {
             return this;
         }
         if (!scheduled) {
@@ -152,6 +162,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             }
             long beganNanos = parts.timing().nowNanos();
             String file = parts.folder().save(backup);
+            hasSavedWithFullDisk = isDiskFull;
             warnIfSlow(Duration.ofNanos(parts.timing().nowNanos() - beganNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
             if (!backup.head().missing().isEmpty()) {
