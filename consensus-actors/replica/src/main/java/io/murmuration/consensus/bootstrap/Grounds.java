@@ -130,17 +130,27 @@ final class Grounds {
         }
     }
 
-    /** A replica that is away may return at any address that no voter has. */
-    private boolean hasHadItsTime(Address absent, Survey survey) {
+    /**
+     * A replica that does not answer may return at any listed address. It takes that of another
+     * voter only with a new process, so one late answer does not renew the wait for that voter.
+     */
+    private boolean hasHadItsTime(Address absent, Situation seen) {
         ClusterRecord record = calls.record();
         boolean isOfVoter = record != null && record.voters.stream().anyMatch(absent::isSameAs);
         long excused = answered.entrySet().stream()
                 .filter(each -> absent.isSameAs(each.getValue().address())
-                        || (!isOfVoter && !survey.hasAnswered(each.getKey())))
+                        || (!seen.survey().hasAnswered(each.getKey())
+                                && !(isOfVoter && isAlive(each.getKey(), seen.fleet()))))
                 .mapToLong(each -> each.getValue().excusedNanos())
                 .max()
                 .orElse(0);
         return watchedNanos - excused >= settings.returnNanos();
+    }
+
+    private static boolean isAlive(long replica, Fleet fleet) {
+        return fleet.instances().stream()
+                .anyMatch(each -> each.advertisement().replicaId() == replica
+                        && each.member().state() == MemberState.ALIVE);
     }
 
     /** A voter that restarts may bring the majority back. Its replica needs a moment to answer. */
@@ -195,7 +205,7 @@ final class Grounds {
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
                     + " voters have";
         }
-        if (awaited != null && !hasHadItsTime(awaited, seen.survey())) {
+        if (awaited != null && !hasHadItsTime(awaited, seen)) {
             return "the store has lost its majority, and waits for the instance at " + awaited + " for "
                     + settings.returnNanos() / SECOND + " s, as it may have logs";
         }
@@ -293,7 +303,7 @@ final class Grounds {
     /** Returns a voter that the seeds list, that does not answer, and whose time is not over. */
     private @Nullable Address mayReturn(ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
         return record.voters.stream()
-                .filter(voter -> !hasHadItsTime(voter, seen.survey()))
+                .filter(voter -> !hasHadItsTime(voter, seen))
                 .filter(voter -> seeds == null || seeds.stream().anyMatch(voter::isSameAs))
                 .filter(voter -> seen.fleet().listed(List.of(voter)).stream().noneMatch(each -> answers(each, seen)))
                 .findFirst()
@@ -307,9 +317,7 @@ final class Grounds {
     private void awaitLogs(Situation seen, List<Address> seeds, long now) {
         ClusterRecord record = calls.record();
         for (Address seed : seeds) {
-            if (record != null
-                    && mayHaveLogs(seed, record.cluster, seen.fleet())
-                    && !hasHadItsTime(seed, seen.survey())) {
+            if (record != null && mayHaveLogs(seed, record.cluster, seen.fleet()) && !hasHadItsTime(seed, seen)) {
                 awaited = seed;
                 awaitedNanos = now;
                 return;

@@ -26,6 +26,9 @@ class GroundsTest {
     private static final Address OWN = new Address("127.0.0.1", 7100);
     private static final Address VOTER = new Address("127.0.0.2", 7100);
     private static final Address OTHER = new Address("127.0.0.3", 7100);
+    private static final GroupStatus STATUS = new GroupStatus(
+                    "store", 5, 9, "learner", 0, 4, 9, 9, 1, 9, 0, false, List.of(), 1)
+            .with(new GroupStatus.LogAccount(true, 4, List.of(), 1));
 
     private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
@@ -139,14 +142,12 @@ class GroundsTest {
     void aReplicaThatHasAnsweredGetsTheWholeWaitOnceHoweverOftenItCrashes() {
         grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 120 * SECOND, 0), calls);
         findExpiredRecord();
-        GroupStatus status = new GroupStatus("store", 5, 9, "learner", 0, 4, 9, 9, 1, 9, 0, false, List.of(), 1)
-                .with(new GroupStatus.LogAccount(true, 4, List.of(), 1));
         List<Integer> awaited = new ArrayList<>();
 
         for (int second = 100; second < 500; second++) {
             boolean isUp = second % 40 == 20;
             others = List.of(other(isUp ? MemberState.ALIVE : MemberState.DEAD, 9));
-            survey = new Survey(isUp ? List.of(new Survey.Answer("b:1", status)) : List.of());
+            survey = new Survey(isUp ? List.of(new Survey.Answer("b:1", STATUS)) : List.of());
             findAgain(second * SECOND);
             if (whyNot(second * SECOND, OWN, OTHER).contains("may have logs")) {
                 awaited.add(second);
@@ -155,6 +156,26 @@ class GroundsTest {
 
         // It has answered at 100 s, and for one second each at 140 s, 180 s and 220 s.
         assertThat(awaited).startsWith(101).endsWith(222);
+    }
+
+    @Test
+    void aReplicaThatHasCrashedIsAlsoAwaitedAtTheAddressOfADeadVoter() {
+        grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 120 * SECOND, 0), calls);
+        findExpiredRecord();
+        others = List.of(other(MemberState.ALIVE, 9));
+        survey = new Survey(List.of(new Survey.Answer("b:1", STATUS)));
+        findAgain(110 * SECOND);
+        assertThat(whyNot(110 * SECOND, OWN, VOTER, OTHER)).contains("waits for the voter");
+
+        survey = new Survey(List.of());
+        findAgain(120 * SECOND);
+        assertThat(whyNot(120 * SECOND, OWN, VOTER, OTHER)).doesNotContain("waits for the voter");
+
+        others = List.of(other(MemberState.SUSPECT, 9));
+        findAgain(229 * SECOND);
+        assertThat(whyNot(229 * SECOND, OWN, VOTER)).contains("waits for the voter");
+        findAgain(230 * SECOND);
+        assertThat(whyNot(230 * SECOND, OWN, VOTER)).doesNotContain("waits for the voter");
     }
 
     private void findAgain(long now) {

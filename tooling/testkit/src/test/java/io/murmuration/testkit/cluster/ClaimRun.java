@@ -289,11 +289,16 @@ final class ClaimRun extends GroupRun {
         Instance newcomer = platform.launch(1, "").get(0);
         platform.pass(Duration.ofSeconds(90 + random.nextInt(25)));
         platform.crash(List.of(survivor));
-        boolean moves = random.nextBoolean();
-        story.add(moves ? "move" : "stay");
-        platform.listed.add(Links.address(moves ? newcomer.number + 1 : survivor.number));
+        int address = List.of(survivor.number, newcomer.number + 1, lost.get(0).number)
+                .get(random.nextInt(3));
+        story.add("return as " + address);
+        platform.listed.add(Links.address(address));
         platform.pass(Duration.ofSeconds(70 + random.nextInt(30)));
-        run(moves ? platform.launch(survivor.disk.afterCrash()) : platform.restart(survivor));
+        if (address == lost.get(0).number) {
+            run(platform.move(survivor, lost.get(0)));
+        } else {
+            run(address == survivor.number ? platform.restart(survivor) : platform.launch(survivor.disk.afterCrash()));
+        }
         platform.pass(Duration.ofMinutes(1));
         findWritesAt(newcomer);
     }

@@ -107,6 +107,13 @@ final class Platform implements AutoCloseable {
         return run(all.size() + 1, image, "");
     }
 
+    /** Starts the disk of a crashed instance at the address of another that has gone. */
+    Instance move(Instance crashed, Instance gone) {
+        MemoryDirectory image = crashed.disk.afterCrash();
+        image.adopt(Node.name(gone.number));
+        return restart(gone, image);
+    }
+
     /** Starts the process of a crashed instance again, with its disk. */
     Instance restart(Instance crashed) {
         return restart(crashed, "");
