@@ -49,18 +49,16 @@ public final class NodeDirectory implements AutoCloseable {
 
     private static final String LOCK = "lock";
     private static final String JOINS_ONLY = "joins-only";
-    private static final String NODE = "node";
+    static final String NODE = "node";
     private static final String GROUPS = "groups";
     private static final String MOVING = "/moving";
-
-    private static final String RESET = "reset";
     private static final String COPY = NodeStorage.ASIDE + "copy";
     private static final String COPIES = COPY + "/" + GROUPS;
     private static final String NEXT = "/next/";
     private static final String ACCEPTANCE = "acceptance";
     private static final String IDENTITY = "identity";
     private static final String NAME = "name";
-    private static final String GENERATION = "generation";
+    static final String GENERATION = "generation";
     private static final String CLAIMS = "claims";
     private static final String SOUND = "sound-";
     private static final String HAD = "had-";
@@ -651,7 +649,8 @@ public final class NodeDirectory implements AutoCloseable {
             String groups = each + "/" + GROUPS;
             try {
                 List<String> names = place.namesIn(each);
-                if (names.contains(NODE) && !names.contains(RESET) && (names.contains(GROUPS) || place.has(groups))) {
+                boolean counts = names.contains(NODE) && !names.contains(ResetMark.NAME);
+                if (counts && (names.contains(GROUPS) || place.has(groups))) {
                     place.namesIn(groups)
                             .forEach(group -> action.accept(group, () -> folderAside(groups + "/" + group)));
                 }
@@ -852,10 +851,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     private String reset(boolean force) {
         boolean fresh = standing.equals(new Standing.Empty(true)) && setAside.isEmpty();
-        if (fresh) {
-            return place() + " is empty: nothing to reset";
-        }
-        if (!force) {
+        if (!fresh && !force) {
             throw refused(
                     place(),
                     Reason.NOT_EMPTY,
@@ -863,12 +859,13 @@ public final class NodeDirectory implements AutoCloseable {
                     null);
         }
         try {
-            boolean hasArbiter = note != null;
-            String into = moveAside(false);
-            // A claim would prefer these logs to the backup that the operator chooses.
-            for (String each : hasArbiter ? place.asides() : List.<String>of()) {
-                place.folder(each + "/" + RESET);
+            if (fresh) {
+                return ResetMark.setIn(place)
+                        ? place() + " was reset: the logs that it had set aside no longer count"
+                        : place() + " is empty: nothing to reset";
             }
+            String into = moveAside(false);
+            ResetMark.setIn(place);
             if (place.top().list().contains(JOINS_ONLY)) {
                 place.top().delete(JOINS_ONLY);
                 place.top().syncDirectory();

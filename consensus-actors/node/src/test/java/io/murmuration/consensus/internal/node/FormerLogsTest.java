@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FormerLogsTest {
 
@@ -44,16 +45,25 @@ class FormerLogsTest {
         return String.join("", read.all().stream().map(FormerGroups.Copy::name).toList());
     }
 
-    @Test
-    void aClaimFindsNoLogsInADirectoryThatAnOperatorHasReset(@TempDir Path folder) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"crashed", "stopped", "set aside"})
+    void aClaimFindsNoLogsInADirectoryThatAnOperatorHasReset(String end, @TempDir Path folder) throws IOException {
+        GenerationNote note = new GenerationNote(GenerationNote.Kind.RECORDED, 1, 1, 2, CLUSTER, "");
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
             withThreeGroups(directory);
             directory.setAside("a test");
             withThreeGroups(directory);
-            directory.note(new GenerationNote(GenerationNote.Kind.RECORDED, 1, 1, 2, CLUSTER, ""));
+            directory.note(note);
+            if (!end.equals("crashed")) {
+                directory.setAside("a claim");
+            }
+            if (end.equals("stopped")) {
+                directory.discard();
+            }
         }
 
-        NodeDirectory.reset(folder, true);
+        assertThat(NodeDirectory.reset(folder, true)).contains("was reset");
+        assertThat(NodeDirectory.reset(folder, true)).contains("nothing to reset");
 
         try (NodeDirectory directory = NodeDirectory.open(folder)) {
             assertThat(new FormerLogs(new GroupLogs(directory, LogSettings.DEFAULT), CLUSTER).addTo(read))
