@@ -220,7 +220,8 @@ final class StuckWork {
                         .anyMatch(usage -> usage.limitBytes() > 0 && usage.takenBytes() > FULL * usage.limitBytes())) {
             found.add(new Trouble(
                     "The store is full, or nearly so.",
-                    "Delete keys, or give the nodes more heap and quota. See what it holds: murmuration kv status"));
+                    "Delete keys, or give the nodes more heap, disk and quota. See what it holds:"
+                            + " murmuration kv status"));
         }
     }
 
