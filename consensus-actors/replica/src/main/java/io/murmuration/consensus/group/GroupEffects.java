@@ -26,6 +26,11 @@ public interface GroupEffects extends Responder {
      */
     void sendSnapshot(InstallSnapshot install);
 
+    /** Does the same with a snapshot that has no file. Returns false if it has not begun. */
+    default boolean sendFromHeap(InstallSnapshot install, Chunks content) {
+        return false;
+    }
+
     /**
      * Writes a snapshot to disk on another thread, then calls {@link GroupReplica#snapshotWritten}.
      * One at a time.

@@ -309,9 +309,7 @@ public final class GroupReplica {
 
     /** The transfer of a snapshot has ended. */
     public void snapshotSent(long peer, boolean arrived) {
-        // The core must hear of a failure too: it sends the peer no entries while it waits.
         snapshots.sent(peer, arrived);
-        raft().reportSnapshot(peer, arrived);
     }
 
     /** A snapshot of the leader has been received completely. */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Takes snapshots and sends them to replicas that lag or have a wrong state. One is taken after a
  * number of entries or bytes of log, and when the newest one does not suit a receiver: its
  * configuration does not contain it, or it is too old. One at a time. A disk that is short of space
- * gets one sooner, so that {@link Compaction} can cut the log.
+ * gets one sooner, so that {@link Compaction} can cut the log. If the disk takes none, a new
+ * replica gets one from the heap, since it may be the only way out for the group.
  */
 final class Snapshotter {
 
@@ -64,6 +65,12 @@ final class Snapshotter {
     private boolean requested;
     private int failures;
     private int ticksToRetry;
+
+    /** The one replica that gets a snapshot from the heap; 0 = none. */
+    private long heapPeer;
+
+    /** When the core hears that this transfer has failed; 0 if it has not. */
+    private int ticksToReport;
 
     Snapshotter(ReplicaContext context) {
         this.context = context;
@@ -203,11 +210,26 @@ final class Snapshotter {
 
     /** The transfer of a snapshot has ended. */
     void sent(long peer, boolean arrived) {
+        if (peer == heapPeer && !arrived) {
+            // The peer must first drop its parts: the next copy may encode this state differently.
+            ticksToReport = 2 * SnapshotSender.Pace.DEFAULT.patienceTicks();
+        } else {
+            report(peer, arrived);
+        }
+    }
+
+    private void report(long peer, boolean arrived) {
+        if (peer == heapPeer) {
+            heapPeer = 0;
+            ticksToReport = 0;
+        }
         sending.remove(peer);
         missed.put(peer, arrived ? 0 : Math.min(MISSED_MOST, missed.getOrDefault(peer, 0) + 1));
         missed.keySet().removeIf(each -> !context.raft().configuration().contains(each));
         // The peer may have room only for the present state.
         requested |= !arrived && context.state.machine().sizeBytes() < lastSizeBytes - lastSizeBytes / SHRUNK_PART;
+        // The core must hear of a failure too: it sends the peer no entries while it waits.
+        context.raft().reportSnapshot(peer, arrived);
     }
 
     /** Returns whether the transfers to that replica keep failing, as when its disk is full. */
@@ -230,6 +252,9 @@ final class Snapshotter {
 
     void tick() {
         ticksSinceWritten++;
+        if (ticksToReport > 0 && --ticksToReport == 0) {
+            report(heapPeer, false);
+        }
         if (context.raft().role() != Role.LEADER) {
             missed.clear();
         }
@@ -271,6 +296,9 @@ final class Snapshotter {
 
     /** Takes a snapshot if one is due. */
     void takeIfDue() {
+        if (failures > 1 && !refused.isEmpty() && heapPeer == 0) {
+            sendFromHeap(refused.get(0));
+        }
         long index = context.state.index();
         if (requested && !underWay && index <= lastIndex) {
             ended();
@@ -281,16 +309,33 @@ final class Snapshotter {
             return;
         }
         underWay = true;
-        // The snapshot replaces the entries that changed the configuration, so it must name the one
-        // that is in force at its index (thesis §5.1).
-        SnapshotMeta meta =
-                new SnapshotMeta(index, context.state.term(), context.raft().configuration());
         lastIndex = index;
         takenAtBytes = compaction.appliedBytes();
         lastSizeBytes = context.state.machine().sizeBytes();
         // Another thread writes the frozen state, since the replica could neither send heartbeats
         // nor answer clients for that long (thesis §5.1.1).
-        context.effects.writeSnapshot(meta, context.state.freeze());
+        context.effects.writeSnapshot(present(), context.state.freeze());
+    }
+
+    /**
+     * A snapshot replaces the entries that changed the configuration, so it must name the one that
+     * is in force at its index (thesis §5.1).
+     */
+    private SnapshotMeta present() {
+        return new SnapshotMeta(
+                context.state.index(), context.state.term(), context.raft().configuration());
+    }
+
+    private void sendFromHeap(Long peer) {
+        Raft raft = context.raft();
+        if (raft.role() == Role.LEADER
+                && raft.configuration().contains(peer)
+                && context.effects.sendFromHeap(
+                        new InstallSnapshot(raft.id(), peer, raft.term(), present()), context.state.freeze())) {
+            refused.removeIf(peer::equals);
+            sending.add(peer);
+            heapPeer = peer;
+        }
     }
 
     /**

@@ -9,11 +9,37 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
+import io.murmuration.consensus.raft.SnapshotSender;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class GroupMembershipTest {
+
+    @Test
+    void aLeaderThatCanWriteNoSnapshotSendsOneFromItsHeapAndRepeatsItOnlyAfterAPause() {
+        Cluster cluster = new Cluster(1);
+        Node leader = cluster.leader();
+        cluster.add(leader, 5);
+        leader.snapshotsFail = true;
+        Node learner = cluster.newcomer(2);
+        List<Long> arrivals = new ArrayList<>();
+        learner.refusesSnapshots = 1;
+        learner.atSnapshot = () -> arrivals.add(cluster.now);
+
+        add(cluster, leader, Node.address(2));
+        cluster.ticks(1_200);
+        cluster.add(leader, 2);
+        cluster.ticks(5);
+
+        assertThat(learner.machine.sum()).isEqualTo(7);
+        assertThat(arrivals).hasSize(2);
+        assertThat(arrivals.get(1) - arrivals.get(0))
+                .as("the receiver has dropped the parts of the first copy")
+                .isGreaterThan(SnapshotSender.Pace.DEFAULT.patienceTicks() * Cluster.TICK_NANOS);
+    }
 
     @Test
     void aLearnerThatKeepsUpWithBatchesIsPromotedUnderLoad() {

@@ -50,6 +50,8 @@ final class Node implements GroupEffects {
     /** Whether the replica's own snapshots stay incomplete. */
     boolean snapshotsStall;
 
+    boolean snapshotsFail;
+
     private @Nullable SnapshotMeta stalledSnapshot;
 
     /** How many of the next snapshots of a leader do not arrive. */
@@ -266,6 +268,12 @@ final class Node implements GroupEffects {
         outbox.add(install);
     }
 
+    @Override
+    public boolean sendFromHeap(InstallSnapshot install, Chunks content) {
+        snapshots.put(install.snapshot().index(), drain(content));
+        return outbox.add(install);
+    }
+
     /** Receives a complete snapshot of another replica. */
     void install(InstallSnapshot install, Node from) {
         atSnapshot.run();
@@ -282,6 +290,10 @@ final class Node implements GroupEffects {
 
     @Override
     public void writeSnapshot(SnapshotMeta meta, Chunks content) {
+        if (snapshotsFail) {
+            replica.snapshotWritten(meta, false);
+            return;
+        }
         snapshotsTaken++;
         snapshots.put(meta.index(), drain(content));
         if (!keepsLog) {

@@ -228,6 +228,25 @@ final class ClaimRun extends GroupRun {
         findWritesAt(learner.isEmpty() ? platform.launch(1, "").get(0) : learner.get(0));
     }
 
+    /** The log still has room, so nobody claims. But no snapshot names the new replicas. */
+    void growBesideFullDisk() throws ReflectiveOperationException {
+        Instance only = platform.start(1).get(0);
+        run(only);
+        platform.pass(UNTIL_GIVEN);
+        keep(only);
+        ReadErrors.refuseSnapshots(only.disk, "store");
+        ReadErrors.refuseSnapshots(only.disk, "memo");
+        pause();
+        List<Instance> sound = platform.start(1 + random.nextInt(2));
+        sound.forEach(this::run);
+        platform.pass(Duration.ofSeconds(30 + random.nextInt(60)));
+        for (Instance each : sound) {
+            assertThat(ofGroup(each).appliedIndex()).isGreaterThan(1);
+        }
+        platform.stop(List.of(only));
+        findWritesAt(sound.get(0));
+    }
+
     /** No other instance comes, and backups are due every ten seconds. */
     void fillAndFreeOnlyDisk(Path arbiter) throws IOException {
         Instance only = platform.start(1).get(0);

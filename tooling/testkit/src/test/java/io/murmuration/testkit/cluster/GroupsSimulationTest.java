@@ -206,6 +206,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void anOnlyVoterThatCanWriteNoSnapshotGivesNewInstancesTheirReplicas(long seed) {
+        play(seed, transientInstances(), false, ClaimRun::growBesideFullDisk);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void withoutOneItPilesNoBackupsUpAndGoesOnWhenThereIsRoom(long seed) {
         play(seed, transientInstances(), false, run -> run.fillAndFreeOnlyDisk(folder));
     }

@@ -2,6 +2,8 @@ package io.murmuration.testkit.cluster;
 
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.MemoryDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,10 +41,29 @@ final class ReadErrors {
                 return super.computeIfAbsent(name, create);
             }
         };
-        Object place = field(directory, "place");
-        Field folders = place.getClass().getDeclaredField("folders");
-        folders.setAccessible(true);
-        folders.set(place, watched);
+        set(field(directory, "place"), "folders", watched);
+    }
+
+    /** Lets a log take entries, as into a prepared segment, but no further snapshot. */
+    static void refuseSnapshots(MemoryDirectory directory, String group) throws ReflectiveOperationException {
+        MemoryDisk log = logOf(directory, group);
+        @SuppressWarnings("serial") // never stored
+        Map<Object, Object> full = new TreeMap<>((Map<?, ?>) field(log, "files")) {
+            @Override
+            public Object put(Object name, Object body) {
+                if (name.toString().startsWith("snapshot-")) {
+                    throw new UncheckedIOException(new IOException("No space left on device"));
+                }
+                return super.put(name, body);
+            }
+        };
+        set(log, "files", full);
+    }
+
+    private static void set(Object owner, String name, Object value) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        field.set(owner, value);
     }
 
     private static <K, V> Runnable hide(Map<K, V> files) {

@@ -827,7 +827,13 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     @Override
     public void sendSnapshot(InstallSnapshot install) {
-        transfers.begin(install);
+        transfers.begin(install, null);
+    }
+
+    @Override
+    public boolean sendFromHeap(InstallSnapshot install, Chunks content) {
+        transfers.begin(install, content);
+        return true;
     }
 
     @Override

@@ -31,8 +31,8 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
     /** Writes a snapshot of this replica; answered by {@link Written}. */
     record Write(SnapshotMeta meta, Chunks content) implements Command {}
 
-    /** Opens a snapshot to be sent; answered by {@link Opened}. */
-    record Open(InstallSnapshot install) implements Command {}
+    /** Opens a snapshot to be sent, or copies one without a file; answered by {@link Opened}. */
+    record Open(InstallSnapshot install, @Nullable Chunks content) implements Command {}
 
     /** Reads a part for a peer; answered by {@link PartRead}. */
     record Read(long peer, SnapshotSender.Range range) implements Command {}
@@ -68,6 +68,7 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
     private final boolean defers;
     private final ActorRef<RaftActor.Command> owner;
     private final Map<Long, SnapshotReader> readers = new TreeMap<>();
+    private final Map<Long, SnapshotCopy> copies = new TreeMap<>();
     private @Nullable SnapshotWriter incoming;
 
     private SnapshotActor(
@@ -115,6 +116,10 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
 
     private Behavior<Command> onOpen(Open open) {
         close(open.install().to());
+        if (open.content() != null) {
+            owner.tell(new Opened(open.install(), copy(open.install().to(), open.content())));
+            return this;
+        }
         try {
             SnapshotReader reader = files.open(open.install().snapshot());
             readers.put(open.install().to(), reader);
@@ -125,9 +130,23 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
         return this;
     }
 
+    private long copy(long peer, Chunks content) {
+        try {
+            SnapshotCopy copy = new SnapshotCopy(content, Runtime.getRuntime().maxMemory() / 5);
+            copies.put(peer, copy);
+            return copy.totalBytes();
+        } catch (RuntimeException e) {
+            LOG.warn("a new replica waits until this node can write a snapshot: reason={}", e.getMessage());
+            return -1;
+        }
+    }
+
     private Behavior<Command> onRead(Read read) {
         SnapshotReader reader = readers.get(read.peer());
-        byte[] bytes = null;
+        SnapshotCopy copy = copies.get(read.peer());
+        byte[] bytes = copy == null
+                ? null
+                : copy.read(read.range().offset(), read.range().length());
         if (reader != null) {
             try {
                 bytes = reader.read(read.range().offset(), read.range().length());
@@ -145,6 +164,7 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
     }
 
     private void close(long peer) {
+        copies.remove(peer);
         SnapshotReader reader = readers.remove(peer);
         if (reader != null) {
             reader.close();

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.murmuration.consensus.internal.node.SnapshotActor.Opened;
 import io.murmuration.consensus.internal.node.SnapshotActor.PartRead;
 import io.murmuration.consensus.internal.node.SnapshotActor.PartWritten;
+import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.raft.RaftMessage.InstallSnapshot;
 import io.murmuration.consensus.raft.RaftMessage.SnapshotChunk;
@@ -44,10 +45,11 @@ final class SnapshotTransfers {
         receiver = new SnapshotReceiver(replica, MAX_BYTES);
     }
 
-    void begin(InstallSnapshot install) {
+    /** @param content null if the snapshot has a file */
+    void begin(InstallSnapshot install, @Nullable Chunks content) {
         senders.remove(install.to());
         opening.put(install.to(), install);
-        files.tell(new SnapshotActor.Open(install));
+        files.tell(new SnapshotActor.Open(install, content));
     }
 
     void onOpened(Opened opened) {
