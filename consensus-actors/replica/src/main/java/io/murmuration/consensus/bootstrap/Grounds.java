@@ -47,14 +47,8 @@ final class Grounds {
 
     private long awaitedNanos;
 
-    /**
-     * A replica that has answered during the outage.
-     *
-     * @param excusedNanos the part of the outage that does not count as its absence
-     */
-    private record Answered(Address address, long excusedNanos) {}
-
-    private final Map<Long, Answered> answered = new LinkedHashMap<>();
+    /** By the replicas that have answered: the part of the outage in which they were not away. */
+    private final Map<Long, Long> excusedNanos = new LinkedHashMap<>();
 
     private long watchedNanos;
 
@@ -80,7 +74,7 @@ final class Grounds {
             hold = false;
             replicasAhead = 0;
             restartNanos = null;
-            answered.clear();
+            excusedNanos.clear();
         }
         excuseAnswering(seen);
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen) + (hasFailedNode(seen) ? 1 : 0));
@@ -120,37 +114,30 @@ final class Grounds {
     private void excuseAnswering(Situation seen) {
         long passed = calls.watchedNanos() - watchedNanos;
         watchedNanos = calls.watchedNanos();
-        for (Instance each : seen.fleet().instances()) {
-            long replica = each.advertisement().replicaId();
-            if (seen.survey().hasAnswered(replica)) {
-                Answered before = answered.get(replica);
-                long excused = before == null ? watchedNanos : before.excusedNanos() + passed;
-                answered.put(replica, new Answered(each.member().address(), excused));
-            }
-        }
+        // Former processes of a replica stay among the members, with its id.
+        seen.fleet().instances().stream()
+                .map(each -> each.advertisement().replicaId())
+                .distinct()
+                .filter(seen.survey()::hasAnswered)
+                .forEach(replica -> excusedNanos.merge(replica, watchedNanos, (before, first) -> before + passed));
     }
 
-    /**
-     * A replica that does not answer may return at any listed address. It takes that of another
-     * voter only with a new process, so one late answer does not renew the wait for that voter.
-     */
+    /** A replica that does not answer may return at any address, unless it is alive at another. */
     private boolean hasHadItsTime(Address absent, Situation seen) {
-        ClusterRecord record = calls.record();
-        boolean isOfVoter = record != null && record.voters.stream().anyMatch(absent::isSameAs);
-        long excused = answered.entrySet().stream()
-                .filter(each -> absent.isSameAs(each.getValue().address())
-                        || (!seen.survey().hasAnswered(each.getKey())
-                                && !(isOfVoter && isAlive(each.getKey(), seen.fleet()))))
-                .mapToLong(each -> each.getValue().excusedNanos())
+        long excused = excusedNanos.entrySet().stream()
+                .filter(each -> !seen.survey().hasAnswered(each.getKey())
+                        && !isAliveElsewhere(each.getKey(), absent, seen.fleet()))
+                .mapToLong(Map.Entry::getValue)
                 .max()
                 .orElse(0);
         return watchedNanos - excused >= settings.returnNanos();
     }
 
-    private static boolean isAlive(long replica, Fleet fleet) {
+    private static boolean isAliveElsewhere(long replica, Address address, Fleet fleet) {
         return fleet.instances().stream()
                 .anyMatch(each -> each.advertisement().replicaId() == replica
-                        && each.member().state() == MemberState.ALIVE);
+                        && each.member().state() == MemberState.ALIVE
+                        && !address.isSameAs(each.member().address()));
     }
 
     /** A voter that restarts may bring the majority back. Its replica needs a moment to answer. */

@@ -178,6 +178,34 @@ class GroundsTest {
         assertThat(whyNot(230 * SECOND, OWN, VOTER)).doesNotContain("waits for the voter");
     }
 
+    @Test
+    void formerProcessesOfAReplicaDoNotProlongItsWait() {
+        grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 120 * SECOND, 0), calls);
+        findExpiredRecord();
+        others = List.of(other(MemberState.ALIVE, 9), former("c"), former("d"));
+        survey = new Survey(List.of(new Survey.Answer("b:1", STATUS)));
+        for (int second = 0; second <= 200; second += 10) {
+            findAgain(second * SECOND);
+            assertThat(whyNot(second * SECOND, OWN, VOTER, OTHER).contains("waits for the voter"))
+                    .as("at %d s", second)
+                    .isEqualTo(second < 120);
+        }
+
+        others = List.of(other(MemberState.DEAD, 9), former("c"), former("d"));
+        survey = new Survey(List.of());
+        findAgain(319 * SECOND);
+        assertThat(whyNot(319 * SECOND, OWN, VOTER)).contains("waits for the voter");
+        findAgain(320 * SECOND);
+        assertThat(whyNot(320 * SECOND, OWN, VOTER)).doesNotContain("waits for the voter");
+    }
+
+    private static Fleet.Instance former(String name) {
+        Attributes attributes = new Attributes(1, VOTER, Map.of(), Tags.none(), 1, 1);
+        return new Fleet.Instance(
+                new Member(new NodeId(name, 1), 0, MemberState.DEAD, attributes),
+                other(MemberState.DEAD, 9).advertisement());
+    }
+
     private void findAgain(long now) {
         calls.read(now);
         calls.found("v", calls.record(), now);
