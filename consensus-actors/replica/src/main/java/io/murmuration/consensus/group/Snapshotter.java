@@ -69,8 +69,8 @@ final class Snapshotter {
     /** The one replica that gets a snapshot from the heap; 0 = none. */
     private long heapPeer;
 
-    /** When the core hears that this transfer has failed; 0 if it has not. */
-    private int ticksToReport;
+    /** By peer: when the core hears that such a transfer has failed. */
+    private final TreeMap<Long, Integer> ticksToReport = new TreeMap<>();
 
     Snapshotter(ReplicaContext context) {
         this.context = context;
@@ -210,19 +210,18 @@ final class Snapshotter {
 
     /** The transfer of a snapshot has ended. */
     void sent(long peer, boolean arrived) {
-        if (peer == heapPeer && !arrived) {
+        boolean isFromHeap = peer == heapPeer;
+        heapPeer = isFromHeap ? 0 : heapPeer;
+        if (isFromHeap && !arrived) {
             // The peer must first drop its parts: the next copy may encode this state differently.
-            ticksToReport = 2 * SnapshotSender.Pace.DEFAULT.patienceTicks();
+            ticksToReport.put(peer, 2 * SnapshotSender.Pace.DEFAULT.patienceTicks());
         } else {
             report(peer, arrived);
         }
     }
 
     private void report(long peer, boolean arrived) {
-        if (peer == heapPeer) {
-            heapPeer = 0;
-            ticksToReport = 0;
-        }
+        ticksToReport.remove(peer);
         sending.remove(peer);
         missed.put(peer, arrived ? 0 : Math.min(MISSED_MOST, missed.getOrDefault(peer, 0) + 1));
         missed.keySet().removeIf(each -> !context.raft().configuration().contains(each));
@@ -252,8 +251,10 @@ final class Snapshotter {
 
     void tick() {
         ticksSinceWritten++;
-        if (ticksToReport > 0 && --ticksToReport == 0) {
-            report(heapPeer, false);
+        for (long peer : List.copyOf(ticksToReport.keySet())) {
+            if (ticksToReport.merge(peer, -1, Integer::sum) == 0) {
+                report(peer, false);
+            }
         }
         if (context.raft().role() != Role.LEADER) {
             missed.clear();

@@ -30,6 +30,10 @@ class GroupMembershipTest {
         learner.atSnapshot = () -> arrivals.add(cluster.now);
 
         add(cluster, leader, Node.address(2));
+        cluster.ticksUntil(() -> !arrivals.isEmpty());
+        Node next = cluster.newcomer(3);
+        add(cluster, leader, Node.address(3));
+        cluster.ticksUntil(() -> next.machine.sum() == 5);
         cluster.ticks(1_200);
         cluster.add(leader, 2);
         cluster.ticks(5);

@@ -832,6 +832,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     @Override
     public boolean sendFromHeap(InstallSnapshot install, Chunks content) {
+        LOG.info(
+                "snapshot sent from the heap, as the disk takes none: group={} index={}",
+                settings.group(),
+                install.snapshot().index());
         transfers.begin(install, content);
         return true;
     }
