@@ -14,7 +14,7 @@ public sealed interface Standing {
         /** Completes the sentence "it says ...". */
         @Override
         public String toString() {
-            return mayFound ? "nothing yet" : "that it was reset";
+            return mayFound ? "nothing yet" : "that it only joins a cluster";
         }
     }
 

@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +49,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String LOCK = "lock";
     private static final String JOINS_ONLY = "joins-only";
     static final String NODE = "node";
-    private static final String GROUPS = "groups";
+    static final String GROUPS = "groups";
     private static final String MOVING = "/moving";
     private static final String COPY = NodeStorage.ASIDE + "copy";
     private static final String COPIES = COPY + "/" + GROUPS;
@@ -296,6 +295,19 @@ public final class NodeDirectory implements AutoCloseable {
         LogOpening.refuseUnlessRoom(place.top(), settings, logs, stateBytes);
     }
 
+    /** Returns whether a new log could replace a closed one. A disk may also lack inodes. */
+    @InternalApi
+    public boolean hasRoom(LogSettings settings, String group, long stateBytes) {
+        try {
+            refuseUnlessRoom(settings, 1, stateBytes);
+            logDisk(group).create(FileNames.IDENTITY_TEMPORARY, 0).close();
+            logDisk(group).delete(FileNames.IDENTITY_TEMPORARY);
+            return true;
+        } catch (IOException | LogException full) {
+            return false;
+        }
+    }
+
     /** Returns whether its files take heap and end with the process. */
     public boolean isInHeap() {
         return place.top().isInHeap();
@@ -418,7 +430,9 @@ public final class NodeDirectory implements AutoCloseable {
                 delete(
                         folder,
                         folder.list().stream()
-                                .filter(name -> name.startsWith(HAD) || name.startsWith(SOUND))
+                                .filter(name -> name.startsWith(HAD)
+                                        || name.startsWith(SOUND)
+                                        || name.startsWith(AsideLogs.OUTDATED))
                                 .toList());
             }
             note = null;
@@ -484,7 +498,13 @@ public final class NodeDirectory implements AutoCloseable {
         groups().stream().filter(other -> !other.equals(group)).forEach(other -> write(SOUND + other, new byte[0]));
     }
 
-    /** Takes such another log back, if there is one. The node has joined its cluster again. */
+    /** Notes that the files are about to be set aside as the log of this group is an old image. */
+    @InternalApi
+    public void noteOutdated(String group) {
+        write(AsideLogs.OUTDATED + group, new byte[0]);
+    }
+
+    /** Takes a log of {@link #noteDamage} back, if any. The node has joined its cluster again. */
     @InternalApi
     public void takeBackSound(long clusterId, String group) {
         String aside = asideWithSound(clusterId, group);
@@ -637,29 +657,9 @@ public final class NodeDirectory implements AutoCloseable {
     @InternalApi
     public void forEachLogAside(BiConsumer<String, Supplier<Disk>> action) {
         try {
-            listAside(action);
+            AsideLogs.forEach(place, (group, folder) -> action.accept(group, () -> folderAside(folder)));
         } catch (IOException e) {
             throw new LogException(place() + ": listing the logs that were set aside failed: " + FileErrors.text(e), e);
-        }
-    }
-
-    private void listAside(BiConsumer<String, Supplier<Disk>> action) throws IOException {
-        IOException failure = null;
-        for (String each : place.asides()) {
-            String groups = each + "/" + GROUPS;
-            try {
-                List<String> names = place.namesIn(each);
-                boolean counts = names.contains(NODE) && !names.contains(ResetMark.NAME);
-                if (counts && (names.contains(GROUPS) || place.has(groups))) {
-                    place.namesIn(groups)
-                            .forEach(group -> action.accept(group, () -> folderAside(groups + "/" + group)));
-                }
-            } catch (IOException e) {
-                failure = e instanceof NotDirectoryException ? failure : e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
         }
     }
 
@@ -860,19 +860,20 @@ public final class NodeDirectory implements AutoCloseable {
         }
         try {
             if (fresh) {
-                return ResetMark.setIn(place)
+                return AsideLogs.reset(place)
                         ? place() + " was reset: the logs that it had set aside no longer count"
                         : place() + " is empty: nothing to reset";
             }
             String into = moveAside(false);
-            ResetMark.setIn(place);
+            AsideLogs.reset(place);
             if (place.top().list().contains(JOINS_ONLY)) {
                 place.top().delete(JOINS_ONLY);
                 place.top().syncDirectory();
             }
             Standing before = standing;
             standing = new Standing.Empty(true);
-            return place() + " was reset: it said " + before + "; the former files are kept in " + into;
+            return place() + " was reset: it said " + before
+                    + (place.has(into) ? "; the former files are kept in " + into : "");
         } catch (IOException e) {
             throw new LogException(place() + ": reset failed: " + e.getMessage(), e);
         }

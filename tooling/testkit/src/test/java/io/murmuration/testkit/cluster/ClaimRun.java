@@ -247,6 +247,40 @@ final class ClaimRun extends GroupRun {
         findWritesAt(sound.get(0));
     }
 
+    /** The store has room on the other instances, so nobody claims. The heir may come late. */
+    void fillDiskOfLoneGroup() {
+        List<Instance> all = threeVoters();
+        Instance only = all.remove(random.nextInt(3));
+        run(only);
+        keep(only);
+        only.disk.fill();
+        answer(only.coordination.ask(Memo.REPLICATED).apply("" + ++written));
+        pause();
+        platform.pass(Duration.ofSeconds(5));
+        switch (random.nextInt(3)) {
+            case 0 -> {
+                story.add("free");
+                only.disk.free();
+                findWritesAt(only);
+            }
+            case 1 -> {
+                story.add("crash");
+                platform.crash(List.of(only));
+                findWritesAt(all.get(0));
+            }
+            default -> {
+                findWritesAt(all.get(0));
+                story.add("free and stay alone");
+                only.disk.free();
+                platform.pass(Duration.ofSeconds(30));
+                platform.stop(all);
+                findWritesAt(only);
+            }
+        }
+        write(platform.running.stream().filter(each -> each == only).findAny().orElse(all.get(0)));
+        assertThat(acknowledged).isEqualTo(written);
+    }
+
     /** No other instance comes, and backups are due every ten seconds. */
     void fillAndFreeOnlyDisk(Path arbiter) throws IOException {
         Instance only = platform.start(1).get(0);

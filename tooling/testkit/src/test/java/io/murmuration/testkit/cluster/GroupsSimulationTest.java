@@ -212,6 +212,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void aGroupWhoseOnlyVoterHasAFullDiskGoesOnElsewhere(long seed) {
+        play(seed, transientInstances(), false, ClaimRun::fillDiskOfLoneGroup);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void withoutOneItPilesNoBackupsUpAndGoesOnWhenThereIsRoom(long seed) {
         play(seed, transientInstances(), false, run -> run.fillAndFreeOnlyDisk(folder));
     }

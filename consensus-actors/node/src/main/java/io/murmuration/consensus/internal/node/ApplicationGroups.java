@@ -36,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -228,7 +229,7 @@ final class ApplicationGroups {
                         actor);
     }
 
-    private boolean mayStart() {
+    boolean mayStart() {
         return !ended && host.takesGroups();
     }
 
@@ -402,6 +403,14 @@ final class ApplicationGroups {
             if (!mayStart() || each.isDraining || !each.equals(host.hosted(each.name))) {
                 return;
             }
+            if (FullVoter.givesWay(host, each) && !busy.contains(each.name)) {
+                LOG.warn(
+                        "group is given to the other nodes, as the disk of its only voter is full: group={}",
+                        each.name);
+                rejoining.add(each.name);
+                new FullVoter(host, this, logs, actor, each).giveWay();
+                return;
+            }
             if (!each.hearsLeader()) {
                 host.search(each, actor);
                 inStore(each.name)
@@ -452,14 +461,8 @@ final class ApplicationGroups {
                     watch(each, term, looks + 1);
                 }
             });
-        } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && busy.add(each.name)) {
-            stop(each)
-                    .thenCompose(stopped -> read(each.name, null))
-                    .thenCompose(state -> using(state, give(state)))
-                    .thenRun(() -> {
-                        busy.remove(each.name);
-                        restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2);
-                    });
+        } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && !busy.contains(each.name)) {
+            stopAndGive(each, bytes -> {}).thenRun(() -> restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2));
         } else {
             if (looks % LOOKS_UNTIL_CALLED == LOOKS_UNTIL_CALLED - 1) {
                 host.callForLogs(each);
@@ -473,6 +476,20 @@ final class ApplicationGroups {
             }
             watch(each, term, looks + 1);
         }
+    }
+
+    /** Tries once, and completes in the actor with whether the log is no longer needed. */
+    CompletionStage<Boolean> stopAndGive(HostedReplica each, LongConsumer size) {
+        if (!busy.add(each.name)) {
+            return CompletableFuture.completedStage(false);
+        }
+        return stop(each)
+                .thenCompose(stopped -> read(each.name, null))
+                .thenCompose(state -> {
+                    size.accept(state.parts().bytes());
+                    return using(state, give(state)).thenApply(isDone -> isDone && state.frozen() != null);
+                })
+                .whenComplete((isDone, failure) -> busy.remove(each.name));
     }
 
     private boolean mayTake() {

@@ -44,6 +44,9 @@ final class HostedReplica {
     /** Whether its log waits for space. */
     boolean diskFull;
 
+    /** Whether that disk is really full, and does not just hang. */
+    boolean lacksSpace;
+
     /** Whether it acknowledges nothing more, and ends when its writes have. */
     boolean isDraining;
     /** It was removed from the group, and has not been reported as a member again. */
@@ -88,6 +91,7 @@ final class HostedReplica {
             unheard = false;
         } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
             diskFull = event instanceof GroupEvent.DiskFull;
+            lacksSpace = event instanceof GroupEvent.DiskFull full && full.why().startsWith(GroupEvent.DiskFull.WORDS);
         }
     }
 

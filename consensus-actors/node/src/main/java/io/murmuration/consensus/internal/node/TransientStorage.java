@@ -352,7 +352,9 @@ final class TransientStorage {
             Parking.Log end = new Parking.Log(0, saved.term(), saved.index(), List.of());
             boolean isChosen = followsLogs(best, former)
                     || (!isOfFormer && (best.isFinal() || watched().isImported(best.name())));
-            if (!groups.isAhead(copy, saved.cluster(), end) || (isChosen && !claim.fromReplica())) {
+            // An old disk image that has elected itself has a later term, but not these entries.
+            boolean isShort = copy.cluster() == saved.cluster() && copy.end().index() <= saved.index();
+            if (isShort || !groups.isAhead(copy, saved.cluster(), end) || (isChosen && !claim.fromReplica())) {
                 return false;
             }
         }
