@@ -1,10 +1,12 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.RequiredRights;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.rights.RightsKeys;
 import java.util.List;
 
@@ -29,6 +31,10 @@ final class ParkCommand extends TxnCommand {
     /** Taking a group out frees room, although it rewrites the few bytes of the group's key. */
     @Override
     public Growth growth(boolean overfull) {
-        return growth(false, 0);
+        Growth most = growth(false, 0);
+        // The key of a group names its offers, so the log can leave a disk that takes nothing more.
+        boolean hasPart = txn.then().stream()
+                .anyMatch(op -> op instanceof Op.Put put && put.key().utf8().contains("#"));
+        return hasPart ? most : new Growth(most.bytes(), Reserve.EXCHANGE, 0);
     }
 }

@@ -8,6 +8,7 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.Reserve;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,18 @@ class ParkCommandTest {
         assertThat(succeeds(KEY)).isTrue();
         assertThat(succeeds(NO_PARTS, KEY)).isTrue();
         assertThat(Stores.keys(store)).doesNotContain("/_groups/memo#0");
+    }
+
+    @Test
+    void theKeyOfAGroupNeedsNoRoomButItsPartsDo() {
+        assertThat(store.footprint()
+                        .growth(ByteBuffer.wrap(command(KEY)), false)
+                        .reserve())
+                .isEqualTo(Reserve.EXCHANGE);
+        assertThat(store.footprint()
+                        .growth(ByteBuffer.wrap(command(KEY, PART)), false)
+                        .reserve())
+                .isEqualTo(Reserve.NONE);
     }
 
     @Test

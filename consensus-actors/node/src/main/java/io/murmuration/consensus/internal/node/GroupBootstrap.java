@@ -2,16 +2,20 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.OpResult;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.store.StoreCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The replica that bootstraps an application's group: the store names it once, permanently. The
@@ -56,15 +60,27 @@ public record GroupBootstrap(long founder, boolean begun) {
     }
 
     private static CompletionStage<Long> claim(GroupClient store, String name, long self) {
-        Bytes value = Bytes.of(Long.toHexString(self));
-        return store.command(() -> StoreCodec.encodeClaim(Bytes.of(name), value), answer -> {
-            TxnResult result = StoreCodec.decodeTxnResult(answer);
-            if (result.succeeded()) {
-                return self;
-            }
-            OpResult.Found found = (OpResult.Found) result.results().get(0);
-            return Long.parseUnsignedLong(found.entries().get(0).value().utf8(), 16);
-        });
+        Supplier<byte[]> claim = () -> StoreCodec.encodeClaim(Bytes.of(name), Bytes.of(Long.toHexString(self)));
+        return store.command(claim, answer -> holderIn(StoreCodec.decodeTxnResult(answer), self))
+                .exceptionallyCompose(failure -> {
+                    if (GroupClient.causeOf(failure) instanceof CoordinationException refused
+                            && refused.reason() == Reason.QUOTA) {
+                        // A store on a full disk opens no session. A claim may be repeated.
+                        return store.send(
+                                claim,
+                                (core, command, deadline, now) -> core.command(0, command, deadline, now),
+                                done -> holderIn(StoreCodec.decodeTxnResult(done.body()), self));
+                    }
+                    return CompletableFuture.failedStage(failure);
+                });
+    }
+
+    private static long holderIn(TxnResult result, long self) {
+        if (result.succeeded()) {
+            return self;
+        }
+        OpResult.Found found = (OpResult.Found) result.results().get(0);
+        return Long.parseUnsignedLong(found.entries().get(0).value().utf8(), 16);
     }
 
     static CompletionStage<Boolean> isBegunByOther(GroupClient store, String group, long self) {
