@@ -139,7 +139,7 @@ public final class Arbitration implements Permit {
 
         /** Returns whether a backup, which the record need not name, has more than the replica. */
         public boolean prefers(Saved backup) {
-            return replica != null && former != null && !isAhead(replica, former.cluster, backup);
+            return replica != null && former != null && !ClusterRecord.isAhead(replica, former.cluster, backup);
         }
 
         /** Returns whether an empty store lacks nothing: no cluster has acknowledged anything. */
@@ -826,12 +826,7 @@ public final class Arbitration implements Permit {
         boolean mayBuild = now - buildNanos >= 0 && calls.mayCall(now) && calls.hasAnsweredWithin(2 * SECOND, now);
         if (why.isEmpty() && !joins && mayBuild && hasTested) {
             ReplicaFacts own = seen.store();
-            build(
-                    own != null
-                            && record != null
-                            && record.state == State.OPEN
-                            && isAhead(own, seen.cluster(), record.backup),
-                    false);
+            build(own != null && record != null && record.isContinuedBy(own, seen.cluster()), false);
             return "this node founds a cluster";
         }
         testIfDue(now);
@@ -857,13 +852,6 @@ public final class Arbitration implements Permit {
             testNanos = now + TEST_NANOS;
             calls.test(now);
         }
-    }
-
-    private static boolean isAhead(ReplicaFacts own, long cluster, @Nullable Saved backup) {
-        if (backup == null || backup.cluster() != cluster) {
-            return own.lastIndex() > 0;
-        }
-        return own.lastTerm() != backup.term() ? own.lastTerm() > backup.term() : own.lastIndex() >= backup.index();
     }
 
     private void build(boolean fromReplica, boolean keepsId) {

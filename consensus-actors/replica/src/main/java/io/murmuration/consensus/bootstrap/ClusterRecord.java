@@ -1,5 +1,6 @@
 package io.murmuration.consensus.bootstrap;
 
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.membership.member.Address;
 import java.nio.charset.StandardCharsets;
@@ -165,6 +166,20 @@ public final class ClusterRecord {
     /** Returns whether the cluster had committed more than a backup of it has. */
     boolean isAheadOf(Saved saved) {
         return term > saved.term() || index > saved.index();
+    }
+
+    /** Returns whether a claim takes this replica of that cluster, and not a backup. */
+    boolean isContinuedBy(ReplicaFacts own, long of) {
+        // An old disk image that has elected itself has a later term, but not these entries.
+        boolean isShort = backup != null && backup.cluster() == of && own.lastIndex() < backup.index();
+        return state == State.OPEN && !isShort && isAhead(own, of, backup);
+    }
+
+    static boolean isAhead(ReplicaFacts own, long of, @Nullable Saved saved) {
+        if (saved == null || saved.cluster() != of) {
+            return own.lastIndex() > 0;
+        }
+        return own.lastTerm() != saved.term() ? own.lastTerm() > saved.term() : own.lastIndex() >= saved.index();
     }
 
     /** Returns for how long a version of this record lets its cluster serve. */

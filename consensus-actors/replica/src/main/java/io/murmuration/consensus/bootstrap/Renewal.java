@@ -64,9 +64,13 @@ final class Renewal {
      * Raft gives a term one leader, and that has all entries that earlier terms have committed.
      */
     boolean isImage(ClusterRecord record, ReplicaFacts store) {
+        // An image may have elected itself before, while the arbiter was away.
+        long last = record.backup != null && record.backup.cluster() == record.cluster
+                ? Math.max(record.term, record.backup.term())
+                : record.term;
         return record.term == term
                 ? record.leader != process
-                : record.term < term && store.inheritedIndex() < record.index;
+                : record.term < term && store.endOfTerm(Math.min(last, term - 1)) < record.index;
     }
 
     boolean isDue(long intervalNanos, long now) {

@@ -3,13 +3,17 @@ package io.murmuration.consensus.group;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.machine.QuietTimes;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 
 /**
  * What the rules of the arbiter need to know of one replica.
  *
  * @param lastTerm the term of the last entry in its log
  * @param appliedIndex of the last entry in its state
- * @param inheritedIndex if it leads, no later entry of its log is from an earlier term
+ * @param version of that state, which is the revision of a store
+ * @param inherited if it leads, an index for each recent term of its log: no later entry is from
+ *     an earlier term
  * @param leads whether it leads with a majority, and has committed an entry of its term
  * @param hearsLeader whether it leads, or has heard a leader within an election timeout
  * @param isOneOfTwo whether it may take the group over: that is at the arbiter's feature level and
@@ -28,11 +32,19 @@ public record ReplicaFacts(
         long lastTerm,
         long lastIndex,
         long appliedIndex,
-        long inheritedIndex,
+        long version,
+        NavigableMap<Long, Long> inherited,
         boolean leads,
         boolean hearsLeader,
         boolean isOneOfTwo,
         boolean isSealed,
         List<ReplicaAddress> voters,
         int level,
-        QuietTimes reliance) {}
+        QuietTimes reliance) {
+
+    /** Returns an index after which the log has no entry of that term or an earlier one. */
+    public long endOfTerm(long last) {
+        Map.Entry<Long, Long> next = inherited.higherEntry(last);
+        return next == null ? lastIndex : next.getValue();
+    }
+}

@@ -11,12 +11,17 @@ import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.raft.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the status of the group as seen by this replica. */
 final class StatusReport {
+
+    private static final int RECENT_TERMS = 32;
 
     private StatusReport() {}
 
@@ -61,7 +66,8 @@ final class StatusReport {
                 raft.termAt(raft.lastIndex()),
                 raft.lastIndex(),
                 context.state.index(),
-                reliance == null ? raft.lastIndex() : inheritedIndex(raft),
+                context.state.machine().version(),
+                reliance == null ? Collections.emptyNavigableMap() : inherited(raft),
                 reliance != null,
                 runs && raft.hearsLeader(),
                 isOneOfTwo,
@@ -74,12 +80,23 @@ final class StatusReport {
     }
 
     /** Searches for the entry before the first one of the present term that the log still has. */
-    private static long inheritedIndex(Raft raft) {
+    private static NavigableMap<Long, Long> inherited(Raft raft) {
+        NavigableMap<Long, Long> all = new TreeMap<>();
+        long end = raft.lastIndex();
+        do {
+            long term = raft.termAt(end);
+            end = indexBefore(raft, term, end);
+            all.put(term, end);
+        } while (end >= raft.firstIndex() && all.size() < RECENT_TERMS);
+        return all;
+    }
+
+    private static long indexBefore(Raft raft, long term, long last) {
         long low = raft.firstIndex() - 1;
-        long high = raft.lastIndex();
+        long high = last;
         while (low < high) {
             long middle = high - (high - low) / 2;
-            if (raft.termAt(middle) == raft.term()) {
+            if (raft.termAt(middle) == term) {
                 high = middle - 1;
             } else {
                 low = middle;

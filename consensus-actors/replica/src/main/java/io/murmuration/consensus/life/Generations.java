@@ -414,10 +414,6 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         built = null;
         ClusterRecord record = core.record();
         life.leaveCluster(() -> {
-            if (record != null && record.cluster() == files.cluster() && !record.isOver(record.cluster())) {
-                // An old image has elected itself, so its log ends in a later term than a backup.
-                files.noteOutdated();
-            }
             files.setAside(why);
             // The voters may have returned during a claim, and groups have no logs but these.
             files.takeBack(record == null || record.isOver(record.cluster()) ? 0 : record.cluster());

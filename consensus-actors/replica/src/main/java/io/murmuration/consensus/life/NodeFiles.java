@@ -76,9 +76,6 @@ public interface NodeFiles {
     /** Deletes the files, and records that the node has known a cluster. */
     void becomeClient();
 
-    /** Notes that the log of the store must count for no claim, once it is set aside. */
-    default void noteOutdated() {}
-
     /** Moves the files away, so that the node is as good as new. */
     void setAside(String why);
 

@@ -11,16 +11,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Decides which of the logs that a node has set aside with its identity count for a recovery.
- *
- * <pre>
- *   aside-N/reset/              none counts, so a backup that the operator chooses wins
- *   aside-N/node/outdated-NAME  that log does not count, although its last term may be the highest
- * </pre>
+ * The logs that a node has set aside with its identity. They count for a recovery, unless the
+ * folder {@code aside-N/reset} says that an operator has given them up for a backup.
  */
 final class AsideLogs {
-
-    static final String OUTDATED = "outdated-";
 
     private static final String RESET = "reset";
 
@@ -34,10 +28,7 @@ final class AsideLogs {
             try {
                 List<String> names = place.namesIn(each);
                 if (names.contains(NODE) && !names.contains(RESET) && (names.contains(GROUPS) || place.has(groups))) {
-                    List<String> marks = place.namesIn(each + "/" + NODE);
-                    place.namesIn(groups).stream()
-                            .filter(group -> !marks.contains(OUTDATED + group))
-                            .forEach(group -> action.accept(group, groups + "/" + group));
+                    place.namesIn(groups).forEach(group -> action.accept(group, groups + "/" + group));
                 }
             } catch (IOException e) {
                 failure = e instanceof NotDirectoryException ? failure : e;

@@ -430,9 +430,7 @@ public final class NodeDirectory implements AutoCloseable {
                 delete(
                         folder,
                         folder.list().stream()
-                                .filter(name -> name.startsWith(HAD)
-                                        || name.startsWith(SOUND)
-                                        || name.startsWith(AsideLogs.OUTDATED))
+                                .filter(name -> name.startsWith(HAD) || name.startsWith(SOUND))
                                 .toList());
             }
             note = null;
@@ -498,13 +496,7 @@ public final class NodeDirectory implements AutoCloseable {
         groups().stream().filter(other -> !other.equals(group)).forEach(other -> write(SOUND + other, new byte[0]));
     }
 
-    /** Notes that the files are about to be set aside as the log of this group is an old image. */
-    @InternalApi
-    public void noteOutdated(String group) {
-        write(AsideLogs.OUTDATED + group, new byte[0]);
-    }
-
-    /** Takes a log of {@link #noteDamage} back, if any. The node has joined its cluster again. */
+    /** Takes such another log back, if there is one. The node has joined its cluster again. */
     @InternalApi
     public void takeBackSound(long clusterId, String group) {
         String aside = asideWithSound(clusterId, group);

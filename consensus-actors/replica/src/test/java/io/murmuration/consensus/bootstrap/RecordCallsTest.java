@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +164,21 @@ class RecordCallsTest {
     void aSurvivorThatOnlyReadsItsVoteSwapsAgainBeforeItTakesOver() {
         Survival survival = new Survival(calls, effects);
         List<ReplicaFacts> sealed = List.of(new ReplicaFacts(
-                "store", 0xb, 7, 6, 9, 9, 9, false, false, true, true, List.of(), 16, QuietTimes.NONE));
+                "store",
+                0xb,
+                7,
+                6,
+                9,
+                9,
+                0,
+                Collections.emptyNavigableMap(),
+                false,
+                false,
+                true,
+                true,
+                List.of(),
+                16,
+                QuietTimes.NONE));
         survival.look(record(), sealed, null, 0);
         read(2, "v1", 2);
 
@@ -177,8 +192,22 @@ class RecordCallsTest {
     @Test
     void theLeaderOfAnotherGroupGetsItsPermitByASwapOfItsOwn() {
         LeadPassing lead = new LeadPassing(calls, effects, new SplittableRandom(1), 0);
-        List<ReplicaFacts> leading = List.of(
-                new ReplicaFacts("own", 0xb, 7, 7, 9, 9, 8, true, true, false, false, List.of(), 16, QuietTimes.NONE));
+        List<ReplicaFacts> leading = List.of(new ReplicaFacts(
+                "own",
+                0xb,
+                7,
+                7,
+                9,
+                9,
+                0,
+                Collections.emptyNavigableMap(),
+                true,
+                true,
+                false,
+                false,
+                List.of(),
+                16,
+                QuietTimes.NONE));
         read(0, "v1", 0);
 
         lead.renew(record(), leading, 0);

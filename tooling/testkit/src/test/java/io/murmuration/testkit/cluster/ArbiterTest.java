@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One record decides which cluster of transient instances is current, with a lease and without. */
@@ -486,6 +487,56 @@ class ArbiterTest {
             platform.pass(A_WHILE.multipliedBy(4));
 
             assertThat(read(platform, outdated)).isEqualTo("new");
+        }
+    }
+
+    /** Its elections add entries in later terms, which another instance may get too. */
+    @ParameterizedTest
+    @CsvSource({"1, 0, false", "1, 0, true", "1, 2, false", "1, 1, true", "20, 0, true", "20, 2, true"})
+    void anOldImageThatHasLedWhileTheArbiterWasAwayLosesToTheBackup(int writes, int crashes, boolean isJoined)
+            throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            Instance voter = platform.start(1).get(0);
+            put(platform, "old");
+            MemoryDirectory image = voter.disk.afterCrash();
+            for (int write = 0; write < writes; write++) {
+                put(platform, "new");
+            }
+            platform.pass(A_WHILE.multipliedBy(4));
+            platform.crash(platform.running);
+
+            breakMount();
+            Instance outdated = platform.restart(voter, image);
+            for (int crash = 0; crash < crashes; crash++) {
+                platform.pass(A_WHILE);
+                platform.crash(platform.running);
+                outdated = platform.restart(outdated);
+            }
+            platform.launch(isJoined ? 1 : 0, "");
+            platform.pass(A_WHILE);
+            mount(folder);
+            platform.pass(A_WHILE.multipliedBy(10));
+
+            assertThat(read(platform, outdated)).isEqualTo("new");
+        }
+    }
+
+    @Test
+    void anOldImageThatHasMoreThanTheBackupGivesThatToTheNextCluster() {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 hour")) {
+            Instance voter = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            put(platform, "in the image");
+            MemoryDirectory image = voter.disk.afterCrash();
+            put(platform, "lost");
+            platform.pass(A_WHILE);
+            platform.crash(platform.running);
+
+            Instance outdated = platform.restart(voter, image);
+            platform.pass(A_WHILE.multipliedBy(4));
+
+            assertThat(read(platform, outdated)).isEqualTo("in the image");
+            assertThat(status(outdated).loss()).isNotEmpty();
         }
     }
 

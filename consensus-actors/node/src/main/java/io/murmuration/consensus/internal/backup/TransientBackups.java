@@ -47,7 +47,13 @@ public final class TransientBackups {
      * @param missing the groups of applications that may have gone on after it
      */
     public record Best(
-            Saved saved, boolean isFinal, Instant taken, long bytes, boolean hasGroups, List<String> missing) {
+            Saved saved,
+            long revision,
+            boolean isFinal,
+            Instant taken,
+            long bytes,
+            boolean hasGroups,
+            List<String> missing) {
 
         public String name() {
             return saved.file();
@@ -157,12 +163,13 @@ public final class TransientBackups {
         return Optional.empty();
     }
 
-    private static Best describe(String name, LatestBackup backup, boolean isFinal) {
+    private static Best describe(String name, LatestBackup backup, boolean isFinal) throws IOException {
         Backup.Head head = backup.summary().head();
         Saved saved = new Saved(
                 name, head.clusterId(), backup.end().term(), backup.end().index());
         return new Best(
                 saved,
+                BackupReader.storeOf(backup.summary()).version(),
                 isFinal,
                 head.taken(),
                 backup.summary().bytes(),
@@ -182,11 +189,24 @@ public final class TransientBackups {
         forEachSibling(name, newest.summary().head(), there, (other, head) -> {
             if (!head.current() && other.revision() <= revision) {
                 LatestBackup found = checked(other.name(), verify(other.name()));
-                best.updateAndGet(known ->
-                        found.end().isAheadOf(known.getValue().end()) ? Map.entry(other.name(), found) : known);
+                if (!lacksWrites(found, newest)
+                        && found.end()
+                                .isAheadOf(Objects.requireNonNull(best.get())
+                                        .getValue()
+                                        .end())) {
+                    best.set(Map.entry(other.name(), found));
+                }
             }
         });
         return Objects.requireNonNull(best.get());
+    }
+
+    /** An old disk image that has elected itself ends in a later term all the same. */
+    private static boolean lacksWrites(LatestBackup backup, LatestBackup other) throws IOException {
+        Backup.Group own = BackupReader.storeOf(backup.summary());
+        Backup.Group applied = BackupReader.storeOf(other.summary());
+        long end = backup.end().index();
+        return end < applied.index() || (end == own.index() && own.version() < applied.version());
     }
 
     private interface Sibling {

@@ -6,7 +6,6 @@ import io.murmuration.consensus.bootstrap.Arbitration.Claim;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
-import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.life.NodeFiles;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -136,11 +135,6 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
     @Override
     public void becomeClient() {
         directory.becomeClient();
-    }
-
-    @Override
-    public void noteOutdated() {
-        directory.noteOutdated(GroupSettings.STORE);
     }
 
     @Override

@@ -352,9 +352,11 @@ final class TransientStorage {
             Parking.Log end = new Parking.Log(0, saved.term(), saved.index(), List.of());
             boolean isChosen = followsLogs(best, former)
                     || (!isOfFormer && (best.isFinal() || watched().isImported(best.name())));
-            // An old disk image that has elected itself has a later term, but not these entries.
-            boolean isShort = copy.cluster() == saved.cluster() && copy.end().index() <= saved.index();
-            if (isShort || !groups.isAhead(copy, saved.cluster(), end) || (isChosen && !claim.fromReplica())) {
+            if (!groups.isAhead(copy, saved.cluster(), end) || (isChosen && !claim.fromReplica())) {
+                return false;
+            }
+            // An old disk image that has elected itself has a later term, but not these writes.
+            if (copy.cluster() == saved.cluster() && storeIn(copy.frozen()).revision() < best.revision()) {
                 return false;
             }
         }
@@ -589,11 +591,17 @@ final class TransientStorage {
     }
 
     private boolean hasBetterBackup(Claim claim) throws IOException {
-        return claim.replica() != null
-                && bestIfReadable(claim.former())
-                        .map(Best::saved)
-                        .filter(claim::prefers)
-                        .isPresent();
+        ReplicaFacts own = claim.replica();
+        ClusterRecord former = claim.former();
+        Best best = own == null ? null : bestIfReadable(former).orElse(null);
+        if (own == null || former == null || best == null) {
+            return false;
+        }
+        // The log may come from an old disk image that has elected itself.
+        boolean lacksWrites = best.saved().cluster() == former.cluster()
+                && own.appliedIndex() == own.lastIndex()
+                && own.version() < best.revision();
+        return lacksWrites || claim.prefers(best.saved());
     }
 
     /** A claim that has a log of the store needs no backup. */

@@ -72,18 +72,6 @@ class FormerLogsTest {
         assertThat(names()).isEmpty();
     }
 
-    @Test
-    void anOutdatedLogDoesNotCountButThoseBesideItDo(@TempDir Path folder) throws IOException {
-        try (NodeDirectory directory = NodeDirectory.open(folder)) {
-            FormerLogs logs = withThreeGroups(directory);
-            directory.noteOutdated("b");
-            directory.setAside("an old image");
-
-            assertThat(logs.addTo(read)).isEmpty();
-        }
-        assertThat(names()).isEqualTo("ac");
-    }
-
     /** A link to itself fails each call, as a bad sector does. */
     @ParameterizedTest
     @CsvSource({

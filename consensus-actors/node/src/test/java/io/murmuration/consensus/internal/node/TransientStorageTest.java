@@ -36,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +124,21 @@ class TransientStorageTest {
         byte[] record = "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
         GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 8, "");
         ReplicaFacts own = new ReplicaFacts(
-                "store", 1, term, term, 1, 1, 0, false, false, false, false, List.of(SELF), 0, QuietTimes.NONE);
+                "store",
+                1,
+                term,
+                term,
+                1,
+                1,
+                0,
+                Collections.emptyNavigableMap(),
+                false,
+                false,
+                false,
+                false,
+                List.of(SELF),
+                0,
+                QuietTimes.NONE);
         Claim claim = new Claim(note, ClusterRecord.decode(record), true, own, QuietTimes.NONE);
         Arbiter full = (Arbiter) Proxy.newProxyInstance(
                 Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
