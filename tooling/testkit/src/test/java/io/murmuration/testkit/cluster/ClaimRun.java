@@ -228,7 +228,7 @@ final class ClaimRun extends GroupRun {
         findWritesAt(learner.isEmpty() ? platform.launch(1, "").get(0) : learner.get(0));
     }
 
-    /** The log still has room, so nobody claims. But no snapshot names the new replicas. */
+    /** The only voter still writes its log, but cannot write a snapshot for new replicas. */
     void growBesideFullDisk() throws ReflectiveOperationException {
         Instance only = platform.start(1).get(0);
         run(only);
@@ -247,7 +247,7 @@ final class ClaimRun extends GroupRun {
         findWritesAt(sound.get(0));
     }
 
-    /** The store has room on the other instances, so nobody claims. The heir may come late. */
+    /** The disk of a group's only voter fills up, while the store works on other instances. */
     void fillDiskOfLoneGroup() {
         List<Instance> all = threeVoters();
         Instance only = all.remove(random.nextInt(3));
