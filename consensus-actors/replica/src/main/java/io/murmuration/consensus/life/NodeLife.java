@@ -478,7 +478,8 @@ public final class NodeLife {
 
     /**
      * Saves what would be lost with this node, and stops its replicas. The last voter writes a
-     * final backup, and never serves again. A replica that was not relieved writes an ordinary one.
+     * final backup, and never serves again. A replica that was not relieved writes an ordinary one,
+     * and so does a node with the log of a group that nobody has taken.
      *
      * @param progress receives the numbers of bytes that the backup writes and reads back
      * @param hangUp closes the transport, before files that no group needs are deleted
@@ -499,6 +500,11 @@ public final class NodeLife {
             then.run();
         });
         boolean isLast = outcome == Outcome.LAST;
+        LocalReplicas own = replicas;
+        if (own != null && generations != null && isOut() && outcome != Outcome.OUT) {
+            stopReplicas(() -> own.saveGroups(progress, close));
+            return;
+        }
         if (replicas == null || !replicas.isActive() || outcome == Outcome.OUT || (!isLast && generations == null)) {
             close.run();
             return;

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -279,6 +281,54 @@ final class ClaimRun extends GroupRun {
         }
         write(platform.running.stream().filter(each -> each == only).findAny().orElse(all.get(0)));
         assertThat(acknowledged).isEqualTo(written);
+    }
+
+    /** The store is full, and the other instances can write no copy of the log. */
+    void stopWithoutTaker() throws ReflectiveOperationException {
+        List<Instance> others = threeVoters();
+        Instance only = others.remove(random.nextInt(3));
+        run(only);
+        platform.await(only.coordination.kv().put("kept", "1"));
+        fillStore(only);
+        platform.pass(UNTIL_GIVEN);
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        for (Instance each : others) {
+            ReadErrors.atCreation(each.disk, COPY, () -> {
+                if (isFull.get()) {
+                    throw new UncheckedIOException(new IOException("No space left on device"));
+                }
+            });
+        }
+        Duration began = platform.elapsed();
+        CompletionStage<Duration> stopped =
+                only.process.leave().thenApply(done -> platform.elapsed().minus(began));
+        for (int before = -1; before < acknowledged; platform.pass(Duration.ofMillis(500))) {
+            before = acknowledged;
+            write(others.get(0));
+        }
+        Duration took = platform.await(stopped);
+        platform.crash(List.of(only));
+        // More backups follow than are kept.
+        for (int key = 0, keys = 6 * random.nextInt(2); key < keys; key++) {
+            platform.await(others.get(0).coordination.kv().delete("k" + key));
+            platform.await(others.get(0).coordination.kv().put("kept", "" + key));
+            platform.pass(Duration.ofSeconds(15));
+        }
+        int ending = random.nextInt(3);
+        story.add("ending " + ending);
+        if (ending == 0) {
+            isFull.set(false);
+        } else if (ending == 1) {
+            platform.stop(others);
+        } else {
+            platform.crash(others);
+        }
+        Instance heir = ending == 0 ? others.get(0) : platform.launch(1, "").get(0);
+        run(heir);
+        platform.pass(Duration.ofMinutes(2));
+        platform.await("the group answers", () -> reads(heir));
+        assertThat(acknowledged).isPositive();
+        assertThat(took).as("the time to stop").isLessThan(Duration.ofSeconds(27));
     }
 
     /** No other instance comes, and backups are due every ten seconds. */

@@ -36,7 +36,7 @@ class GroupRun {
 
     static final Duration UNTIL_GIVEN = Duration.ofSeconds(30);
 
-    private static final String COPY = "aside-copy/groups/memo";
+    static final String COPY = "aside-copy/groups/memo";
 
     final List<String> story = new ArrayList<>();
     final Platform platform;
@@ -70,7 +70,7 @@ class GroupRun {
         assertThat(acknowledged).as("acknowledged writes").isPositive();
     }
 
-    private void fillStore(Instance at) {
+    void fillStore(Instance at) {
         for (int bytes = 1 << 19, key = 0; bytes > 0; key++) {
             bytes /= answer(at.coordination.kv().put("k" + key, "x".repeat(bytes))) == null ? 2 : 1;
         }

@@ -218,6 +218,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void aLogThatNoInstanceTakesWhileItsOwnStopsContinuesFromTheArbiter(long seed) {
+        play(seed, transientInstances() + "\nstore.quota = 1 MiB", false, ClaimRun::stopWithoutTaker);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void withoutOneItPilesNoBackupsUpAndGoesOnWhenThereIsRoom(long seed) {
         play(seed, transientInstances(), false, run -> run.fillAndFreeOnlyDisk(folder));
     }

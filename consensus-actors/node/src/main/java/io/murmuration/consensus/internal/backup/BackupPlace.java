@@ -1,12 +1,23 @@
 package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.group.Parking;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Where scheduled backups go. All calls block. */
 public interface BackupPlace {
+
+    /**
+     * The log of a group that a node has offered.
+     *
+     * @param searched the backups that are known to lack it. Each search adds to them
+     */
+    record Wanted(long cluster, String group, Parking.Log end, Set<String> searched) {}
 
     /** Returns the time of the newest backup. */
     Optional<Instant> newest() throws IOException;
@@ -14,6 +25,11 @@ public interface BackupPlace {
     /** Returns whether a whole backup of this very state is there, so that none is written. */
     default boolean has(Backup backup) {
         return false;
+    }
+
+    /** Returns a state that has all of that log. The folder is that of its {@link Spool}. */
+    default Optional<FormerGroups.Copy> find(Wanted log, @Nullable Path folder) throws IOException {
+        return Optional.empty();
     }
 
     /** Writes a backup, deletes those that are no longer kept, and returns its file. */

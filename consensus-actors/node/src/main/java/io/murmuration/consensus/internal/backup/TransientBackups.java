@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -413,6 +414,34 @@ public final class TransientBackups {
         });
     }
 
+    /** See {@link BackupPlace#find}. A backup that cannot be read keeps no other from being. */
+    public Optional<FormerGroups.Copy> find(BackupPlace.Wanted log, @Nullable Path folder) throws IOException {
+        Set<String> there = watched.await(this::list);
+        log.searched().retainAll(there);
+        List<Entry> all = written(there);
+        all.removeIf(each -> log.searched().contains(each.name()));
+        all.sort(order(there).reversed());
+        FormerGroups found = new FormerGroups(List.of(), folder);
+        for (Entry each : all) {
+            try {
+                if (headOf(each.name()).clusterId() == log.cluster()) {
+                    found.offer(() -> stream(each.name()), log.group()::equals);
+                }
+            } catch (IOException e) {
+                LOG.debug("a backup is searched again later: file={} reason={}", each.name(), FileErrors.text(e));
+                continue;
+            }
+            // A log with a later entry of the same term has all earlier ones (Log Matching).
+            found.removeIf(
+                    copy -> copy.end().term() != log.end().term() || log.end().isAheadOf(copy.end()));
+            if (!found.all().isEmpty()) {
+                break;
+            }
+            log.searched().add(each.name());
+        }
+        return found.all().stream().findAny();
+    }
+
     /** Returns the time of the backup with the highest revision. */
     public Optional<Instant> newest() throws IOException {
         Set<String> there = list();
@@ -432,6 +461,15 @@ public final class TransientBackups {
                 each -> each.revision() > backup.revision() || each.name().equals(name));
         older.sort(order(there));
         FormerGroups inherited = Rotation.copies();
+        List<String> missing = backup.head().missing();
+        if (!missing.isEmpty()) {
+            // A node that has left the store saves its groups beside an earlier revision.
+            forEachSibling(name, backup.head(), there, (other, head) -> {
+                if (!head.current() && !head.node().equals(backup.head().node())) {
+                    inherited.offer(() -> stream(other.name()), missing::contains);
+                }
+            });
+        }
         Backup whole = older.isEmpty()
                 ? backup
                 : Rotation.inheriting(

@@ -105,6 +105,12 @@ record ActorReplicas(
         hosts.groups.parkAll(relieved, then);
     }
 
+    /** A group continues from a backup only if the store has the offer of that log. */
+    @Override
+    public boolean maySaveGroups() {
+        return arbiter != null && arbiter.works() && hosts.groups.hasOfferedAll();
+    }
+
     @Override
     public boolean isActive() {
         return hosts.isActive();
@@ -221,6 +227,11 @@ record ActorReplicas(
         public void saveWhatFits(Runnable then) {
             Objects.requireNonNull(arbiter).saveWhatFits(last, then);
         }
+    }
+
+    @Override
+    public void saveGroups(LongConsumer progress, Runnable then) {
+        Objects.requireNonNull(arbiter).saveGroups(hosts.clusterId(), progress, then);
     }
 
     @Override

@@ -132,7 +132,7 @@ final class ApplicationGroups {
         ActorRef<CoordinationActor.Command> self = context.getSelf();
         actor = work -> self.tell(new ReplicaHostCommand.Continue(work));
         aside = context.getSystem().dispatchers().lookup(Aside.WORK);
-        handover = new LogHandover(host, this, logs, actor);
+        handover = new LogHandover(host, this, logs, actor, aside);
     }
 
     List<Replicated<?, ?>> wanted() {
@@ -719,9 +719,8 @@ final class ApplicationGroups {
     void parkAll(Set<String> relieved, Runnable then) {
         end().thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
                         .filter(name -> !relieved.contains(name))
-                        .map(name -> needed(name)
-                                .thenCompose(state -> using(state, giveUntilDone(state)))
-                                .toCompletableFuture())
+                        .map(name -> handover.owes(
+                                name, needed(name).thenCompose(state -> using(state, giveUntilDone(state)))))
                         .toArray(CompletableFuture<?>[]::new)))
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -732,6 +731,11 @@ final class ApplicationGroups {
                             }
                         },
                         actor);
+    }
+
+    /** Returns whether the store has the offer of each log that it has not taken. */
+    boolean hasOfferedAll() {
+        return isLast && handover.owesNothing();
     }
 
     private CompletionStage<Boolean> giveUntilDone(State state) {

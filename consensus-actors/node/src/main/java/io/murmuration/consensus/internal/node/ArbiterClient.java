@@ -8,6 +8,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.BackupPlace;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.life.ArbiterCalls;
@@ -15,6 +16,7 @@ import io.murmuration.consensus.life.StoredBackup;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.transport.Aside;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -41,6 +43,7 @@ final class ArbiterClient implements ArbiterCalls {
     private volatile boolean isTested;
 
     private volatile String whyNoBackup = "";
+    private boolean works;
 
     /** The cluster in the record as last read; 0 for none. */
     private volatile long recorded;
@@ -67,6 +70,10 @@ final class ArbiterClient implements ArbiterCalls {
     @Override
     public String place() {
         return arbiter.toString();
+    }
+
+    boolean works() {
+        return works;
     }
 
     /** Makes a call on another thread, and runs what it returns in the actor. */
@@ -162,6 +169,7 @@ final class ArbiterClient implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
+        works = known.problem().isEmpty();
         ClusterRecord record = known.record();
         recorded = record == null ? 0 : record.cluster();
         if (record != null && !known.isUnrecorded()) {
@@ -200,6 +208,11 @@ final class ArbiterClient implements ArbiterCalls {
             }
 
             @Override
+            public Optional<FormerGroups.Copy> find(Wanted log, @Nullable Path folder) throws IOException {
+                return backups.insisting(() -> false).find(log, folder);
+            }
+
+            @Override
             public String save(Backup backup) throws IOException {
                 if (!whyNoBackup.isEmpty()) {
                     throw new IOException(whyNoBackup);
@@ -226,6 +239,11 @@ final class ArbiterClient implements ArbiterCalls {
 
     void saveWhatFits(Backup failed, Runnable then) {
         node.aside(() -> storage.saveWhatFits(failed), isSaved -> then.run(), error -> then.run());
+    }
+
+    void saveGroups(long cluster, LongConsumer progress, Runnable then) {
+        String self = node.view().self();
+        node.aside(() -> storage.saveGroups(cluster, self, progress), isSaved -> then.run(), error -> then.run());
     }
 
     private final class Kept implements StoredBackup {

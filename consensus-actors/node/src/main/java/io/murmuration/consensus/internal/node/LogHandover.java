@@ -6,20 +6,29 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.BackupPlace;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
+import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves a log for which the store has no room from the node that {@linkplain Parking offers} it to
  * one that runs its group. The offer may be taken back meanwhile, so the copy stays apart from the
- * node's logs until the store names its replica. Only the node's actor uses it.
+ * node's logs until the store names its replica. A node that has stopped has left its log in a
+ * backup, if it has an arbiter. Only the node's actor uses it.
  */
 final class LogHandover {
 
@@ -82,18 +92,26 @@ final class LogHandover {
     private final ApplicationGroups groups;
     private final GroupLogs logs;
     private final Executor actor;
+    private final Executor aside;
 
     /** By the ids of their groups. */
     private final Map<Long, Own> offered = new TreeMap<>();
 
+    /** The groups whose logs end with this node, and are neither given nor offered yet. */
+    private final Set<String> owed = new TreeSet<>();
+
+    /** By the names of the groups: the logs whose nodes have not answered. */
+    private final Map<String, Map<Parking.Log, BackupPlace.Wanted>> sought = new TreeMap<>();
+
     /** Logs are copied one after the other, as they share the line and the heap. */
     private CompletionStage<?> lastCopy = CompletableFuture.completedStage(false);
 
-    LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor) {
+    LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor, Executor aside) {
         this.host = host;
         this.groups = groups;
         this.logs = logs;
         this.actor = actor;
+        this.aside = aside;
     }
 
     /**
@@ -114,7 +132,25 @@ final class LogHandover {
                                 && found.parking().lacks(log)
                                 && !found.parking().offers().contains(offer)
                         ? found.set(groups.kv(), found.parking().with(offer))
-                        : CompletableFuture.completedStage(found));
+                        : CompletableFuture.completedStage(found))
+                .thenApplyAsync(
+                        now -> {
+                            if (now.parking().offers().contains(offer)) {
+                                owed.remove(name);
+                            }
+                            return now;
+                        },
+                        actor);
+    }
+
+    /** Notes a log of a node that stops, until it is given or offered. */
+    CompletableFuture<?> owes(String name, CompletionStage<?> given) {
+        owed.add(name);
+        return given.thenRunAsync(() -> owed.remove(name), actor).toCompletableFuture();
+    }
+
+    boolean owesNothing() {
+        return owed.isEmpty();
     }
 
     boolean offers(long group) {
@@ -151,6 +187,9 @@ final class LogHandover {
      */
     CompletionStage<Boolean> take(ParkedGroup found, BooleanSupplier isNeeded) {
         CompletionStage<Boolean> all = CompletableFuture.completedStage(false);
+        sought.computeIfAbsent(found.name(), any -> new HashMap<>())
+                .keySet()
+                .removeIf(log -> !found.parking().isStopped(log.replica()));
         for (Parking.Offer offer : found.parking().electable()) {
             all = all.thenCompose(hasCopy -> hasCopy || !isNeeded.getAsBoolean()
                     ? CompletableFuture.completedStage(hasCopy)
@@ -166,14 +205,12 @@ final class LogHandover {
                 .within(FIRST_ANSWER)
                 .ask((core, deadline, now) ->
                         core.askAt(offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now))
-                .thenComposeAsync(
-                        isThere -> {
-                            CompletionStage<Long> next =
-                                    lastCopy.thenComposeAsync(before -> copy(name, offer, isNeeded), actor);
-                            lastCopy = next.exceptionally(reportedBelow -> 0L);
-                            return next;
-                        },
+                .handleAsync(
+                        (isThere, silence) -> silence == null
+                                ? inTurn(() -> copy(name, offer, isNeeded))
+                                : copyFromBackup(name, offer.log(), silence),
                         actor)
+                .thenCompose(replica -> replica)
                 .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
                 .handleAsync(
                         (done, failure) -> failure == null
@@ -181,15 +218,54 @@ final class LogHandover {
                         actor);
     }
 
+    private CompletionStage<Long> inTurn(Supplier<CompletionStage<Long>> copying) {
+        CompletionStage<Long> next = lastCopy.thenComposeAsync(before -> copying.get(), actor);
+        lastCopy = next.exceptionally(reportedByTheCaller -> 0L);
+        return next;
+    }
+
+    /** Returns the replica of the copy, or fails with the silence of the offering node. */
+    private CompletionStage<Long> copyFromBackup(String name, Parking.Log log, Throwable silence) {
+        BackupPlace backups = host.inArbiter;
+        if (backups == null) {
+            return CompletableFuture.failedStage(silence);
+        }
+        BackupPlace.Wanted wanted = sought.computeIfAbsent(name, any -> new HashMap<>())
+                .computeIfAbsent(
+                        log, any -> new BackupPlace.Wanted(host.clusterId(), name, log, new ConcurrentSkipListSet<>()));
+        Supplier<FormerGroups.Copy> search = () -> {
+            try {
+                return backups.find(wanted, logs.directory().folder())
+                        .orElseThrow(() -> new IllegalStateException("no backup has it, and its node does not give it: "
+                                + GroupClient.causeOf(silence).getMessage()));
+            } catch (IOException e) {
+                throw new UncheckedIOException(FileErrors.text(e), e);
+            }
+        };
+        return CompletableFuture.supplyAsync(search, aside)
+                .thenComposeAsync(
+                        saved -> {
+                            LOG.info("copying an offered log from a backup: group={}", name);
+                            return inTurn(() -> keep(name, saved.end(), saved.parts()))
+                                    .whenComplete(
+                                            (replica, failure) -> saved.parts().clear());
+                        },
+                        actor);
+    }
+
     /** Returns the replica of the copy. */
     private CompletionStage<Long> copy(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
-        long cluster = host.clusterId();
-        ReplicaAddress self = host.self(host.replicaId());
         Spool parts = new Spool(logs.directory().folder());
         return new OfferedLog(host.calls(name), offer.endpoint(), offer.log(), actor, isNeeded)
                 .copyTo(parts)
-                .thenCompose(all -> groups.withLog(name, () -> logs.copy(name, offer.log(), all, cluster, self)))
+                .thenCompose(all -> keep(name, offer.log(), all))
                 .whenComplete((replica, failure) -> parts.clear());
+    }
+
+    private CompletionStage<Long> keep(String name, Parking.Log end, Spool parts) {
+        long cluster = host.clusterId();
+        ReplicaAddress self = host.self(host.replicaId());
+        return groups.withLog(name, () -> logs.copy(name, end, parts, cluster, self));
     }
 
     private CompletionStage<ParkedGroup> elect(String name, Parking.Offer offer, long replica) {

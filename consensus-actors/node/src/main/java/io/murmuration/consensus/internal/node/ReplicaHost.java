@@ -98,7 +98,7 @@ final class ReplicaHost {
     private final Transport transport;
     private final String node;
     private final Permit permit;
-    private final @Nullable BackupPlace inArbiter;
+    final @Nullable BackupPlace inArbiter;
     final NodeNews news;
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
     final ApplicationGroups groups;

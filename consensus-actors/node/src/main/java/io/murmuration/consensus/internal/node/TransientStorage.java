@@ -127,6 +127,9 @@ final class TransientStorage {
     private final StartingPorts ports;
     private final @Nullable TransientBackups backups;
 
+    /** Extends the time to stop while a backup of closed logs is written. */
+    private volatile LongConsumer stopping = bytes -> {};
+
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
 
@@ -573,8 +576,9 @@ final class TransientStorage {
 
     private boolean saveForNext(Backup store, Callable<Boolean> isWanted) {
         try {
+            LongConsumer progress = stopping.andThen(bytes -> writer.progress());
             return writer.await(() -> isWanted.call()
-                    && save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
+                    && save(watched(), store, false, store.head().clusterId(), progress) != null);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -598,10 +602,21 @@ final class TransientStorage {
             return false;
         }
         // The log may come from an old disk image that has elected itself.
-        boolean lacksWrites = best.saved().cluster() == former.cluster()
-                && own.appliedIndex() == own.lastIndex()
-                && own.version() < best.revision();
-        return lacksWrites || claim.prefers(best.saved());
+        return claim.prefers(best.saved())
+                || (best.saved().cluster() == former.cluster()
+                        && own.version() < best.revision()
+                        && (own.appliedIndex() == own.lastIndex() || lastRevision(own, former) < best.revision()));
+    }
+
+    /** Returns the revision of the store after all entries of the closed log. */
+    private long lastRevision(ReplicaFacts own, ClusterRecord in) {
+        try (SegmentedLog files = logs().open(Coordination.STORE, new ReplicaIdentity(in.cluster(), own.replica()))) {
+            SessionTable sessions = new SessionTable();
+            Store store = new Store(sessions);
+            new GroupReplay(store, sessions)
+                    .read(files, meta -> files.snapshots().open(meta).chunks());
+            return store.revision();
+        }
     }
 
     /** A claim that has a log of the store needs no backup. */
@@ -820,6 +835,12 @@ final class TransientStorage {
     @Nullable
     Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) {
         return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+    }
+
+    /** Saves the closed logs of a node that stops, and whose groups nobody has taken. */
+    boolean saveGroups(long cluster, String node, LongConsumer progress) {
+        stopping = progress;
+        return leaveLogs(cluster, node, true);
     }
 
     /** The arbiter may have room for a part of that. The store comes first, as time is short. */

@@ -46,12 +46,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransientStorageTest {
 
     private static final ReplicaAddress SELF = new ReplicaAddress(1, "a", "a:1");
     private static final int ROOM = 50_000;
     private static final long NOW_MICROS = 1_798_286_400_000_000L;
+    private static final byte[] RECORD =
+            "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
 
     @TempDir
     private Path folder;
@@ -119,16 +123,14 @@ class TransientStorageTest {
         }
     }
 
-    /** Claims with a log that ends in that term. Another node has given a store of term 5. */
-    private Built claimBeside(long term, boolean isCopied) throws IOException {
-        byte[] record = "murmuration-record 1\ngeneration 1\ncluster 7\nend".getBytes(StandardCharsets.UTF_8);
+    private static Claim claimWithLog(long term, long lastIndex) throws IOException {
         GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, 1, 2, 8, "");
         ReplicaFacts own = new ReplicaFacts(
                 "store",
                 1,
                 term,
                 term,
-                1,
+                lastIndex,
                 1,
                 0,
                 Collections.emptyNavigableMap(),
@@ -139,7 +141,36 @@ class TransientStorageTest {
                 List.of(SELF),
                 0,
                 QuietTimes.NONE);
-        Claim claim = new Claim(note, ClusterRecord.decode(record), true, own, QuietTimes.NONE);
+        return new Claim(note, ClusterRecord.decode(RECORD), true, own, QuietTimes.NONE);
+    }
+
+    /** The log of an old disk image ends in a later term, and its last entries are not applied. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aLogLosesToABackupOnlyIfAllItsEntriesLeadToALowerRevision(int laterWrites) throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 2);
+        try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
+            TransientStorage storage = new TransientStorage(CoordinationSettings.defaults(), directory, backups, null);
+            new TransientFounding(7, List.of(SELF), NOW_MICROS, null, false, QuietTimes.NONE)
+                    .found(directory, storage.logs().settings(), SELF.replica(), true);
+            FrozenGroup store =
+                    storage.logs().read("store", new AtomicLong(ROOM)).frozen();
+            backups.save(
+                    new Backup(
+                            new Backup.Head(7, "b", Instant.EPOCH, true, List.of()),
+                            List.of(new FrozenGroup("store", 1, 1, NOW_MICROS + laterWrites, store.content()))),
+                    bytes -> {});
+            LogFetch.Result nothing = new LogFetch.Result(new FormerGroups(List.of(7L), null), "", false, 0);
+
+            Built built = storage.build(claimWithLog(4, 2), SELF, nothing, NOW_MICROS, 0);
+
+            assertThat(built.isFromReplica()).isEqualTo(laterWrites == 0);
+        }
+    }
+
+    /** Claims with a log that ends in that term. Another node has given a store of term 5. */
+    private Built claimBeside(long term, boolean isCopied) throws IOException {
+        Claim claim = claimWithLog(term, 1);
         Arbiter full = (Arbiter) Proxy.newProxyInstance(
                 Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("put")) {
@@ -148,7 +179,7 @@ class TransientStorageTest {
                     return method.invoke(new FolderArbiter(folder), arguments);
                 });
         TransientBackups backups = new TransientBackups(full, "shop", 2);
-        full.swap(backups.prefix() + "record", null, record);
+        full.swap(backups.prefix() + "record", null, RECORD);
         try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
             TransientStorage storage = new TransientStorage(CoordinationSettings.defaults(), directory, backups, null);
             new TransientFounding(7, List.of(SELF), NOW_MICROS, null, false, QuietTimes.NONE)
