@@ -112,11 +112,6 @@ public final class HandoverCore {
         default void parkGroups(Set<String> relieved, Runnable then) {
             then.run();
         }
-
-        /** Returns whether the arbiter can take the logs that the store has not taken. */
-        default boolean maySaveGroups() {
-            return false;
-        }
     }
 
     /**
@@ -219,26 +214,9 @@ public final class HandoverCore {
         List<Replica> others = replicas.others();
         groups = others.size();
         if (groups == 0) {
-            parkGroups(replicas);
+            replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
         }
         others.forEach(each -> new Wait(replicas, each, false, now).look());
-    }
-
-    private void parkGroups(Replicas replicas) {
-        replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
-        awaitParking(replicas);
-    }
-
-    /** The time after the node's patience is for a backup of the logs that nobody has taken. */
-    private void awaitParking(Replicas replicas) {
-        if (outcome == null) {
-            node.after(PAUSE, now -> {
-                if (now - untilNanos >= 0 && replicas.maySaveGroups()) {
-                    end();
-                }
-                awaitParking(replicas);
-            });
-        }
     }
 
     /** The wait of one replica. */
@@ -400,7 +378,7 @@ public final class HandoverCore {
 
         private void leftGroup() {
             if (--groups == 0) {
-                parkGroups(replicas);
+                replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
             }
         }
     }

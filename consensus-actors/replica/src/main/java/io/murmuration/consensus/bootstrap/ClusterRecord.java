@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,6 +167,28 @@ public final class ClusterRecord {
     /** Returns whether the cluster had committed more than a backup of it has. */
     boolean isAheadOf(Saved saved) {
         return term > saved.term() || index > saved.index();
+    }
+
+    /** Returns the last term in which an entry up to the recorded index can have been written. */
+    long lastTerm() {
+        return backup != null && backup.cluster() == cluster ? Math.max(term, backup.term()) : term;
+    }
+
+    /**
+     * Returns the last index of a log of the store that a claim compares and takes. A leader of a
+     * later term has the recorded entries. So only an old disk image that has elected itself has
+     * put entries of such a term in their place, with which it would outrank complete logs.
+     *
+     * @param of the cluster of the log
+     * @param snapshot the index after which entries can be left out
+     */
+    public long endForClaim(long of, long snapshot, long lastIndex, LongUnaryOperator termAt) {
+        long recorded = Math.min(index, lastIndex);
+        long end = recorded;
+        while (end > snapshot && termAt.applyAsLong(end) > lastTerm()) {
+            end--;
+        }
+        return of == cluster && end < recorded ? end : lastIndex;
     }
 
     /** Returns whether a claim takes this replica of that cluster, and not a backup. */

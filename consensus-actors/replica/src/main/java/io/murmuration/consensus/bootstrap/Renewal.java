@@ -65,12 +65,9 @@ final class Renewal {
      */
     boolean isImage(ClusterRecord record, ReplicaFacts store) {
         // An image may have elected itself before, while the arbiter was away.
-        long last = record.backup != null && record.backup.cluster() == record.cluster
-                ? Math.max(record.term, record.backup.term())
-                : record.term;
         return record.term == term
                 ? record.leader != process
-                : record.term < term && store.endOfTerm(Math.min(last, term - 1)) < record.index;
+                : record.term < term && store.endOfTerm(Math.min(record.lastTerm(), term - 1)) < record.index;
     }
 
     boolean isDue(long intervalNanos, long now) {

@@ -73,14 +73,14 @@ public final class GroupImage {
     }
 
     /** Returns a state with the entries that follow it in a log. */
-    static FrozenGroup withEntries(FrozenGroup state, LogStore log) {
+    static FrozenGroup withEntries(FrozenGroup state, LogStore log, long last) {
         List<Entry> entries = new ArrayList<>();
         long term = state.term();
         long next = state.index() + 1;
         long room = MOST_ENTRY_BYTES;
-        boolean follows = next >= log.firstIndex() && next <= log.lastIndex() && log.term(next - 1) == term;
-        while (follows && next <= log.lastIndex() && room > 0) {
-            List<Entry> page = log.entries(next, log.lastIndex() + 1, room);
+        boolean follows = next >= log.firstIndex() && next <= last && log.term(next - 1) == term;
+        while (follows && next <= last && room > 0) {
+            List<Entry> page = log.entries(next, last + 1, room);
             follows = !page.isEmpty();
             for (Entry each : page) {
                 entries.add(each);

@@ -60,7 +60,12 @@ public final class GroupReplay {
 
     /** Returns what {@link GroupReplica#abandon} would for a log of the store. */
     public FrozenGroup freeze(LogStore log, Function<SnapshotMeta, Chunks> contents) {
-        read(log, contents, Math.min(log.lastIndex(), log.hardState().commit()));
+        return freeze(log, contents, log.lastIndex());
+    }
+
+    /** Does the same without the entries after that index, which the snapshot must not have. */
+    public FrozenGroup freeze(LogStore log, Function<SnapshotMeta, Chunks> contents, long last) {
+        read(log, contents, Math.min(last, log.hardState().commit()));
         return GroupImage.withEntries(
                 new FrozenGroup(
                         GroupSettings.STORE,
@@ -68,7 +73,8 @@ public final class GroupReplay {
                         state.term(),
                         state.machine().version(),
                         state.freeze()),
-                log);
+                log,
+                last);
     }
 
     private void read(LogStore log, Function<SnapshotMeta, Chunks> contents, long last) {

@@ -846,7 +846,7 @@ public final class GroupReplica {
         // Founders of an older release would leave the entries out, and so get another state.
         boolean isOlder = settings.group().equals(GroupSettings.STORE) && state.level() < FeatureLevel.ARBITER;
         try {
-            return failure == null && !isOlder ? GroupImage.withEntries(applied, log) : applied;
+            return failure == null && !isOlder ? GroupImage.withEntries(applied, log, log.lastIndex()) : applied;
         } catch (RuntimeException unreadable) {
             return applied;
         }

@@ -80,13 +80,9 @@ public interface LocalReplicas extends HandoverCore.Replicas {
      */
     void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused);
 
-    /**
-     * Stores the closed logs of groups in the arbiter, after the store has not taken them.
-     *
-     * @param progress as for {@link Frozen#save}
-     */
-    default void saveGroups(LongConsumer progress, Runnable then) {
-        then.run();
+    /** Returns whether the logs that the store has not taken can continue from a backup. */
+    default boolean hasSavedGroups() {
+        return false;
     }
 
     /** Returns whether a claim may close them. Otherwise they begin to save their state. */

@@ -458,6 +458,18 @@ public final class NodeLife {
         if (order == Order.STAY) {
             order = Order.LEAVE;
             handOver(patience);
+            if (generations != null) {
+                process.after(patience, this::endParking);
+            }
+        }
+    }
+
+    /** Nobody has copied the logs that this node offers, but a backup has them. */
+    private void endParking() {
+        if (handover != null && replicas != null && replicas.hasSavedGroups()) {
+            handover.end();
+        } else if (order == Order.LEAVE) {
+            process.after(TICK, this::endParking);
         }
     }
 
@@ -478,8 +490,7 @@ public final class NodeLife {
 
     /**
      * Saves what would be lost with this node, and stops its replicas. The last voter writes a
-     * final backup, and never serves again. A replica that was not relieved writes an ordinary one,
-     * and so does a node with the log of a group that nobody has taken.
+     * final backup, and never serves again. A replica that was not relieved writes an ordinary one.
      *
      * @param progress receives the numbers of bytes that the backup writes and reads back
      * @param hangUp closes the transport, before files that no group needs are deleted
@@ -500,11 +511,6 @@ public final class NodeLife {
             then.run();
         });
         boolean isLast = outcome == Outcome.LAST;
-        LocalReplicas own = replicas;
-        if (own != null && generations != null && isOut() && outcome != Outcome.OUT) {
-            stopReplicas(() -> own.saveGroups(progress, close));
-            return;
-        }
         if (replicas == null || !replicas.isActive() || outcome == Outcome.OUT || (!isLast && generations == null)) {
             close.run();
             return;

@@ -284,27 +284,27 @@ final class ClaimRun extends GroupRun {
     }
 
     /** The store is full, and the other instances can write no copy of the log. */
-    void stopWithoutTaker() throws ReflectiveOperationException {
+    void stopWithoutTaker(Path arbiter) throws ReflectiveOperationException {
         List<Instance> others = threeVoters();
         Instance only = others.remove(random.nextInt(3));
         run(only);
         platform.await(only.coordination.kv().put("kept", "1"));
         fillStore(only);
         platform.pass(UNTIL_GIVEN);
-        AtomicBoolean isFull = new AtomicBoolean(true);
-        for (Instance each : others) {
-            ReadErrors.atCreation(each.disk, COPY, () -> {
-                if (isFull.get()) {
-                    throw new UncheckedIOException(new IOException("No space left on device"));
-                }
-            });
-        }
+        AtomicBoolean isFull = refuseCopies(others);
         Duration began = platform.elapsed();
         CompletionStage<Duration> stopped =
                 only.process.leave().thenApply(done -> platform.elapsed().minus(began));
-        for (int before = -1; before < acknowledged; platform.pass(Duration.ofMillis(500))) {
-            before = acknowledged;
+        // The group stops after 16 s. No scheduled backup has the last of these writes.
+        while (platform.elapsed().minus(began).toMillis() < 15_800) {
             write(others.get(0));
+            platform.pass(Duration.ofMillis(100));
+        }
+        if (random.nextBoolean()) {
+            story.add("the arbiter is full for a while");
+            FillableArbiter.fill(arbiter);
+            platform.pass(Duration.ofSeconds(5));
+            FillableArbiter.free(arbiter);
         }
         Duration took = platform.await(stopped);
         platform.crash(List.of(only));
@@ -329,6 +329,34 @@ final class ClaimRun extends GroupRun {
         platform.await("the group answers", () -> reads(heir));
         assertThat(acknowledged).isPositive();
         assertThat(took).as("the time to stop").isLessThan(Duration.ofSeconds(27));
+    }
+
+    /** The last voter of the store ends the cluster when the other instance has had its time. */
+    void stopAllWithoutTaker() throws ReflectiveOperationException {
+        Instance first = platform.start(1).get(0);
+        Instance only = platform.start(1).get(0);
+        run(only);
+        fillStore(first);
+        refuseCopies(List.of(first));
+        write(only);
+        platform.stop(platform.running);
+        Instance next = platform.launch(1, "").get(0);
+        run(next);
+        platform.await("the group answers", () -> reads(next));
+        assertThat(acknowledged).isOne();
+    }
+
+    /** Returns the switch of that fault. */
+    private static AtomicBoolean refuseCopies(List<Instance> all) throws ReflectiveOperationException {
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        for (Instance each : all) {
+            ReadErrors.atCreation(each.disk, COPY, () -> {
+                if (isFull.get()) {
+                    throw new UncheckedIOException(new IOException("No space left on device"));
+                }
+            });
+        }
+        return isFull;
     }
 
     /** No other instance comes, and backups are due every ten seconds. */

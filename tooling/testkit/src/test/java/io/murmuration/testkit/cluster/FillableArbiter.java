@@ -22,6 +22,10 @@ public final class FillableArbiter implements ArbiterProvider {
         FULL.add(folder);
     }
 
+    static void free(Path folder) {
+        FULL.remove(folder);
+    }
+
     @Override
     public boolean accepts(String url) {
         return url.startsWith(SCHEME);

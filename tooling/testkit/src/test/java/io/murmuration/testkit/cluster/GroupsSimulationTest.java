@@ -219,7 +219,15 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aLogThatNoInstanceTakesWhileItsOwnStopsContinuesFromTheArbiter(long seed) {
-        play(seed, transientInstances() + "\nstore.quota = 1 MiB", false, ClaimRun::stopWithoutTaker);
+        String settings = withFillableArbiter() + "\nbackup.every = 10 s\nstore.quota = 1 MiB";
+        play(seed, settings, false, run -> run.stopWithoutTaker(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void soDoesOneWhoseClusterEndsMeanwhile(long seed) {
+        String settings = withQuickClaims() + "\nautopilot.voters = 1\nstore.quota = 1 MiB";
+        play(seed, settings, false, ClaimRun::stopAllWithoutTaker);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -210,6 +210,18 @@ public final class TransientBackups {
         return end < applied.index() || (end == own.index() && own.version() < applied.version());
     }
 
+    /** Returns whether another backup of the same cluster has a log of the store that long. */
+    public boolean hasSiblingUpTo(String name, long index) throws IOException {
+        List<Long> ends = new ArrayList<>();
+        forEachSibling(
+                name,
+                headOf(name),
+                list(),
+                (other, head) -> ends.add(
+                        checked(other.name(), verify(other.name())).end().index()));
+        return ends.stream().anyMatch(end -> end >= index);
+    }
+
     private interface Sibling {
         void read(Entry backup, Backup.Head head) throws IOException;
     }
@@ -428,7 +440,10 @@ public final class TransientBackups {
                     found.offer(() -> stream(each.name()), log.group()::equals);
                 }
             } catch (IOException e) {
-                LOG.debug("a backup is searched again later: file={} reason={}", each.name(), FileErrors.text(e));
+                LOG.warn(
+                        "a backup that may have the log of a group cannot be read: file={} reason={}",
+                        each.name(),
+                        FileErrors.text(e));
                 continue;
             }
             // A log with a later entry of the same term has all earlier ones (Log Matching).

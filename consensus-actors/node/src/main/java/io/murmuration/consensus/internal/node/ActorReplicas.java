@@ -102,13 +102,20 @@ record ActorReplicas(
 
     @Override
     public void parkGroups(Set<String> relieved, Runnable then) {
-        hosts.groups.parkAll(relieved, then);
+        CompletableFuture<Boolean> given = new CompletableFuture<>();
+        hosts.groups.parkAll(relieved, () -> {
+            given.complete(true);
+            then.run();
+        });
+        if (arbiter != null) {
+            saver.saveGroupsUnless(given::isDone);
+        }
     }
 
     /** A group continues from a backup only if the store has the offer of that log. */
     @Override
-    public boolean maySaveGroups() {
-        return arbiter != null && arbiter.works() && hosts.groups.hasOfferedAll();
+    public boolean hasSavedGroups() {
+        return saver.hasSavedGroups() && hosts.groups.handover.owesNothing();
     }
 
     @Override
@@ -227,11 +234,6 @@ record ActorReplicas(
         public void saveWhatFits(Runnable then) {
             Objects.requireNonNull(arbiter).saveWhatFits(last, then);
         }
-    }
-
-    @Override
-    public void saveGroups(LongConsumer progress, Runnable then) {
-        Objects.requireNonNull(arbiter).saveGroups(hosts.clusterId(), progress, then);
     }
 
     @Override

@@ -733,9 +733,9 @@ final class ApplicationGroups {
                         actor);
     }
 
-    /** Returns whether the store has the offer of each log that it has not taken. */
-    boolean hasOfferedAll() {
-        return isLast && handover.owesNothing();
+    /** Returns whether {@link #parkAll} has taken the states, so that the replicas may stop. */
+    boolean givesLastLogs() {
+        return isLast;
     }
 
     private CompletionStage<Boolean> giveUntilDone(State state) {

@@ -43,10 +43,9 @@ final class ArbiterClient implements ArbiterCalls {
     private volatile boolean isTested;
 
     private volatile String whyNoBackup = "";
-    private boolean works;
 
-    /** The cluster in the record as last read; 0 for none. */
-    private volatile long recorded;
+    /** The record as last read. */
+    private volatile @Nullable ClusterRecord lastRead;
 
     /** The cluster that has found no backups of others; 0 for none. */
     private volatile long heir;
@@ -72,8 +71,15 @@ final class ArbiterClient implements ArbiterCalls {
         return arbiter.toString();
     }
 
-    boolean works() {
-        return works;
+    @Nullable
+    ClusterRecord record() {
+        return lastRead;
+    }
+
+    /** Returns the cluster in that record; 0 for none. */
+    private long recorded() {
+        ClusterRecord record = lastRead;
+        return record == null ? 0 : record.cluster();
     }
 
     /** Makes a call on another thread, and runs what it returns in the actor. */
@@ -169,9 +175,8 @@ final class ArbiterClient implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
-        works = known.problem().isEmpty();
         ClusterRecord record = known.record();
-        recorded = record == null ? 0 : record.cluster();
+        lastRead = record;
         if (record != null && !known.isUnrecorded()) {
             backups.recordNames(record.backup());
         }
@@ -217,7 +222,7 @@ final class ArbiterClient implements ArbiterCalls {
                 if (!whyNoBackup.isEmpty()) {
                     throw new IOException(whyNoBackup);
                 }
-                backups.refuseIfForeign(backup, recorded);
+                backups.refuseIfForeign(backup, recorded());
                 Written next = backups.save(backup, bytes -> {});
                 node.execute(() -> saved.accept(new Kept(next, backup.revision())));
                 return backups.locate(next.saved().file());
@@ -228,7 +233,7 @@ final class ArbiterClient implements ArbiterCalls {
     /** Stores the last backup of this node, and passes null if that fails. */
     void saveLast(Backup last, boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
         node.aside(
-                () -> Optional.ofNullable(storage.save(last, isFinal, recorded, progress)),
+                () -> Optional.ofNullable(storage.save(last, isFinal, recorded(), progress)),
                 written -> then.accept(
                         written.map(each -> new Kept(each, last.revision())).orElse(null)),
                 error -> {
@@ -239,11 +244,6 @@ final class ArbiterClient implements ArbiterCalls {
 
     void saveWhatFits(Backup failed, Runnable then) {
         node.aside(() -> storage.saveWhatFits(failed), isSaved -> then.run(), error -> then.run());
-    }
-
-    void saveGroups(long cluster, LongConsumer progress, Runnable then) {
-        String self = node.view().self();
-        node.aside(() -> storage.saveGroups(cluster, self, progress), isSaved -> then.run(), error -> then.run());
     }
 
     private final class Kept implements StoredBackup {

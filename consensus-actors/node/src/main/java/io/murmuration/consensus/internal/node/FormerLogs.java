@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupReplay;
@@ -93,8 +94,9 @@ public final class FormerLogs {
      *
      * @param withOwn whether no replica opens the node's present log meanwhile
      * @param isAsked whether to add a copy of that log
+     * @param record as last read; null if there is none
      */
-    String addStoreTo(ReadLogs read, boolean withOwn, boolean isAsked) {
+    String addStoreTo(ReadLogs read, boolean withOwn, boolean isAsked, @Nullable ClusterRecord record) {
         boolean takesOwn = withOwn && read.store().equals(StoreEnd.NONE);
         return tryAll(
                 find(true).stream()
@@ -104,7 +106,7 @@ public final class FormerLogs {
                     StoreEnd before = read.store();
                     try {
                         // The copying is not watched, as it takes long without calling the disk.
-                        watch(each, disk -> readStore(disk, read, isAsked), late -> {})
+                        watch(each, disk -> readStore(disk, read, isAsked, record), late -> {})
                                 .forEach((key, state) -> read.add(key, copyOf(state, 0)));
                     } catch (RuntimeException e) {
                         read.store(before);
@@ -113,9 +115,15 @@ public final class FormerLogs {
                 });
     }
 
-    private Map<String, FrozenGroup> readStore(Disk disk, ReadLogs read, boolean isAsked) {
+    private Map<String, FrozenGroup> readStore(
+            Disk disk, ReadLogs read, boolean isAsked, @Nullable ClusterRecord record) {
         return withLog(disk, any -> false, (key, log) -> {
-            Parking.Log end = GroupLogs.endOf(log, List.of());
+            SnapshotMeta snapshot = log.snapshot();
+            long last = record == null
+                    ? log.lastIndex()
+                    : record.endForClaim(cluster, snapshot == null ? 0 : snapshot.index(), log.lastIndex(), log::term);
+            Parking.Log end = new Parking.Log(
+                    log.recovery().identity().replicaId(), last == 0 ? 0 : log.term(last), last, List.of());
             if (!end.isAheadOf(read.store().log())) {
                 return null;
             }
@@ -123,7 +131,7 @@ public final class FormerLogs {
             SessionTable sessions = new SessionTable();
             return isAsked && !read.has(key)
                     ? new GroupReplay(new Store(sessions), sessions)
-                            .freeze(log, meta -> log.snapshots().open(meta).chunks())
+                            .freeze(log, meta -> log.snapshots().open(meta).chunks(), last)
                     : null;
         });
     }

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Saves the state of running replicas for the next cluster, without their disk (A-8). Only the
- * node's actor uses it.
+ * Saves the state of running replicas for the next cluster, without their disk (A-8), and the logs
+ * that a node cannot give away as it stops. Only the node's actor uses it.
  */
 final class StoreSaver {
 
@@ -28,9 +31,16 @@ final class StoreSaver {
         ALL_GROUPS
     }
 
+    private static final Logger LOG = LoggerFactory.getLogger(TransientStorage.class);
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration CATCHING_UP = Duration.ofMillis(200);
     private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** The store usually takes the logs of a node that stops within this time. */
+    private static final Duration GIVING = Duration.ofSeconds(2);
+
+    /** Each failure may cost a full arbiter an old backup. */
+    private static final int MOST_FAILURES = 10;
 
     private final CoordinationActor node;
     private final ReplicaHost host;
@@ -46,6 +56,9 @@ final class StoreSaver {
 
     /** A write to the disk, since a backup of that log has lacked something. */
     private @Nullable CompletableFuture<Boolean> probe;
+
+    private boolean hasSavedGroups;
+    private int failures;
 
     StoreSaver(CoordinationActor node, ReplicaHost host, TransientStorage storage) {
         this.node = node;
@@ -146,6 +159,45 @@ final class StoreSaver {
             return Saved.NOTHING;
         }
         return given.equals(groups) ? Saved.ALL_GROUPS : Saved.STORE;
+    }
+
+    /**
+     * Saves the logs of a node that has left the store, unless that takes them soon. The node goes
+     * on giving them meanwhile, but its platform may end it first.
+     */
+    void saveGroupsUnless(BooleanSupplier areGiven) {
+        node.after(GIVING, () -> saveGroups(areGiven));
+    }
+
+    private void saveGroups(BooleanSupplier areGiven) {
+        if (areGiven.getAsBoolean() || !host.isRunning()) {
+            return;
+        }
+        List<HostedReplica> open = host.groupsOfApplications();
+        if (host.groups.givesLastLogs()) {
+            open.forEach(HostedReplica::drain);
+        }
+        if (!host.groups.givesLastLogs() || !open.isEmpty() || host.isActive()) {
+            node.after(CATCHING_UP, () -> saveGroups(areGiven));
+            return;
+        }
+        long cluster = host.clusterId();
+        String self = node.view().self();
+        node.aside(
+                () -> storage.saveGroups(cluster, self),
+                isSaved -> {
+                    hasSavedGroups = isSaved;
+                    if (isSaved) {
+                        LOG.info("the arbiter has the logs of groups that the store has not taken");
+                    } else if (++failures < MOST_FAILURES) {
+                        saveGroupsUnless(areGiven);
+                    }
+                },
+                error -> LOG.error("the logs of groups were not saved", error));
+    }
+
+    boolean hasSavedGroups() {
+        return hasSavedGroups;
     }
 
     /** After a restart, a replica may have more entries to apply than a backup takes. */

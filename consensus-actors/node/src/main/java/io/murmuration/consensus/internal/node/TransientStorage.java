@@ -127,8 +127,8 @@ final class TransientStorage {
     private final StartingPorts ports;
     private final @Nullable TransientBackups backups;
 
-    /** Extends the time to stop while a backup of closed logs is written. */
-    private volatile LongConsumer stopping = bytes -> {};
+    /** Whether a backup of closed logs has left a group out. */
+    private volatile boolean hasLeftOut;
 
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
@@ -301,11 +301,11 @@ final class TransientStorage {
         try {
             String lacking = fetched.isReachable() ? fetched.lacking() : "";
             if (lacking.isEmpty() && !claim.fromReplica()) {
-                addOwnStore(groups);
+                addOwnStore(groups, claim.former());
             }
             if (lacking.isEmpty() && !needsCopiedStore(claim, groups, self.node())) {
+                lacking = whyNotFound(claim, groups.store(), fetched.storeIndex());
                 groups.dropStore();
-                lacking = whyNotFound(claim, fetched.storeIndex());
             }
             if (!lacking.isEmpty()) {
                 leaveStore(claim, self.node());
@@ -323,10 +323,10 @@ final class TransientStorage {
     }
 
     /** A node without a replica may have set the best log of the store aside. */
-    private void addOwnStore(FormerGroups groups) throws IOException {
+    private void addOwnStore(FormerGroups groups, @Nullable ClusterRecord record) throws IOException {
         for (long cluster : groups.clusters()) {
             ReadLogs own = new ReadLogs();
-            String unreadable = new FormerLogs(logs(), cluster).addStoreTo(own, false, true);
+            String unreadable = new FormerLogs(logs(), cluster).addStoreTo(own, false, true, record);
             own.all().forEach(groups::offer);
             if (!unreadable.isEmpty() && readErrors.insistsOnLog()) {
                 throw new IOException(unreadable);
@@ -376,17 +376,24 @@ final class TransientStorage {
         return store;
     }
 
-    /** A shared folder may show the file of another machine late. */
-    private String whyNotFound(Claim claim, long given) throws IOException {
+    /**
+     * A shared folder may show the file of another machine late. A store that has arrived need not
+     * be the best one, as it may come from an old disk image.
+     */
+    private String whyNotFound(Claim claim, FormerGroups.@Nullable Copy copy, long given) throws IOException {
         ClusterRecord former = claim.former();
         if (former == null || given <= storeOf(claim).index()) {
             return "";
         }
-        boolean isFound = watched()
-                .best(former)
-                .filter(best -> watched().isImported(best.name())
-                        || endOf(best.saved(), former).index() >= given)
-                .isPresent();
+        if (copy != null && copy.cluster() == former.cluster() && copy.end().index() >= given) {
+            return "";
+        }
+        Best best = watched().best(former).orElse(null);
+        boolean isFound = best != null
+                && (watched().isImported(best.name())
+                        || endOf(best.saved(), former).index() >= given
+                        || (best.saved().cluster() == former.cluster()
+                                && watched().hasSiblingUpTo(best.name(), given)));
         return isFound
                 ? ""
                 : "another node has more of the store, and its backup is not in the arbiter of this node: give both"
@@ -559,6 +566,7 @@ final class TransientStorage {
                                 groups.all(),
                                 Comparator.comparingLong(each -> each.parts().bytes()))
                         .name();
+                hasLeftOut = true;
                 LOG.error("the backup leaves a group out, whose log stays in {}: group={}", place(), largest);
                 groups.removeIf(each -> each.name().equals(largest));
             }
@@ -576,9 +584,8 @@ final class TransientStorage {
 
     private boolean saveForNext(Backup store, Callable<Boolean> isWanted) {
         try {
-            LongConsumer progress = stopping.andThen(bytes -> writer.progress());
             return writer.await(() -> isWanted.call()
-                    && save(watched(), store, false, store.head().clusterId(), progress) != null);
+                    && save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -837,10 +844,10 @@ final class TransientStorage {
         return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
     }
 
-    /** Saves the closed logs of a node that stops, and whose groups nobody has taken. */
-    boolean saveGroups(long cluster, String node, LongConsumer progress) {
-        stopping = progress;
-        return leaveLogs(cluster, node, true);
+    /** Saves the closed logs of the store and the groups. Returns whether the backup has all. */
+    boolean saveGroups(long cluster, String node) {
+        hasLeftOut = false;
+        return leaveLogs(cluster, node, true) && !hasLeftOut;
     }
 
     /** The arbiter may have room for a part of that. The store comes first, as time is short. */

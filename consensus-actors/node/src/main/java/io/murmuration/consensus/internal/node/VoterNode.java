@@ -5,6 +5,7 @@ import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.BootstrapSettings;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
@@ -153,9 +154,11 @@ final class VoterNode implements NodeProcess {
     private CompletionStage<String> read(long cluster, ReadLogs into, Wanted ofStore) {
         Runnable giveBack = ofStore == Wanted.NOTHING ? null : life.lendLog();
         FormerLogs former = new FormerLogs(logs, cluster);
+        ClusterRecord record = arbiter == null ? null : arbiter.record();
         Supplier<String> reading = () -> {
-            String why =
-                    ofStore == Wanted.NOTHING ? "" : former.addStoreTo(into, giveBack != null, ofStore == Wanted.STATE);
+            String why = ofStore == Wanted.NOTHING
+                    ? ""
+                    : former.addStoreTo(into, giveBack != null, ofStore == Wanted.STATE, record);
             String ofGroups = former.addTo(into);
             return why.isEmpty() ? ofGroups : why;
         };
