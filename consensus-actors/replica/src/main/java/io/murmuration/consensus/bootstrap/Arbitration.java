@@ -748,7 +748,9 @@ public final class Arbitration implements Permit {
     private boolean isImage(long now) {
         ClusterRecord record = calls.record();
         ReplicaFacts store = seen.store();
-        if (behindNanos == null || renewal == null || record == null || store == null) {
+        if (record != null && store != null && isCurrent() && record.isImage(store)) {
+            return true;
+        } else if (behindNanos == null || renewal == null || record == null || store == null) {
             return false;
         }
         return now - behindNanos >= BEHIND_NANOS || renewal.isImage(record, store);

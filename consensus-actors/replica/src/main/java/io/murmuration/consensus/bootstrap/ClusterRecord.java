@@ -175,9 +175,16 @@ public final class ClusterRecord {
     }
 
     /**
-     * Returns the last index of a log of the store that a claim compares and takes. A leader of a
-     * later term has the recorded entries. So only an old disk image that has elected itself has
-     * put entries of such a term in their place, with which it would outrank complete logs.
+     * Returns whether a replica of this cluster has entries of an old disk image's election. Any
+     * other leader of a later term has the recorded entries, and writes only after them.
+     */
+    boolean isImage(ReplicaFacts store) {
+        return store.lastTerm() > lastTerm() && store.endOfTerm(lastTerm()) < index;
+    }
+
+    /**
+     * Returns the last index of a log of the store that a claim compares and takes. With the
+     * entries of its election, an old disk image would outrank complete logs.
      *
      * @param of the cluster of the log
      * @param snapshot the index after which entries can be left out

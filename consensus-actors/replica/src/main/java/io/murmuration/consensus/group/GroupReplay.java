@@ -77,7 +77,8 @@ public final class GroupReplay {
                 last);
     }
 
-    private void read(LogStore log, Function<SnapshotMeta, Chunks> contents, long last) {
+    /** Reads a log up to that index, or to that of its snapshot. */
+    public void read(LogStore log, Function<SnapshotMeta, Chunks> contents, long last) {
         SnapshotMeta newest = log.snapshot();
         configuration = log.configuration();
         if (newest != null) {

@@ -12,7 +12,7 @@ import java.util.NavigableMap;
  * @param lastTerm the term of the last entry in its log
  * @param appliedIndex of the last entry in its state
  * @param version of that state, which is the revision of a store
- * @param inherited if it leads, an index for each recent term of its log: no later entry is from
+ * @param inherited if it runs, an index for each recent term of its log: no later entry is from
  *     an earlier term
  * @param leads whether it leads with a majority, and has committed an entry of its term
  * @param hearsLeader whether it leads, or has heard a leader within an election timeout

@@ -67,7 +67,7 @@ final class StatusReport {
                 raft.lastIndex(),
                 context.state.index(),
                 context.state.machine().version(),
-                reliance == null ? Collections.emptyNavigableMap() : inherited(raft),
+                runs ? inherited(raft) : Collections.emptyNavigableMap(),
                 reliance != null,
                 runs && raft.hearsLeader(),
                 isOneOfTwo,

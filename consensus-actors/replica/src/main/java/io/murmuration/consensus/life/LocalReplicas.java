@@ -80,8 +80,8 @@ public interface LocalReplicas extends HandoverCore.Replicas {
      */
     void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused);
 
-    /** Returns whether the logs that the store has not taken can continue from a backup. */
-    default boolean hasSavedGroups() {
+    /** Offers the logs that only a backup has taken. Returns whether all can continue from it. */
+    default boolean offerSavedGroups() {
         return false;
     }
 

@@ -380,6 +380,10 @@ public final class NodeLife {
         List<Runnable> due = List.copyOf(whenStopped);
         whenStopped.clear();
         due.forEach(this::attempt);
+        if (order == Order.LEAVE && isOut() && handover != null) {
+            // No store is left that could take the logs of its groups.
+            handover.end();
+        }
     }
 
     /** Stops the replicas, does something with the files, and may then enter any cluster. */
@@ -464,9 +468,9 @@ public final class NodeLife {
         }
     }
 
-    /** Nobody has copied the logs that this node offers, but a backup has them. */
+    /** Nobody has taken the logs of its groups in time, but a backup may have them. */
     private void endParking() {
-        if (handover != null && replicas != null && replicas.hasSavedGroups()) {
+        if (handover != null && replicas != null && replicas.offerSavedGroups()) {
             handover.end();
         } else if (order == Order.LEAVE) {
             process.after(TICK, this::endParking);

@@ -87,11 +87,11 @@ class ArbiterTest {
         return platform.await(at.coordination.kv().put("key", value).handle((revision, failure) -> failure == null));
     }
 
-    private static void put(Platform platform, String value) {
+    static void put(Platform platform, String value) {
         platform.await(newest(platform).coordination.kv().put("key", value));
     }
 
-    private static String read(Platform platform, Instance at) {
+    static String read(Platform platform, Instance at) {
         return platform.await(at.coordination.kv().get("key"))
                 .map(found -> found.value().utf8())
                 .orElse("nothing");
@@ -518,64 +518,6 @@ class ArbiterTest {
             platform.pass(A_WHILE.multipliedBy(10));
 
             assertThat(read(platform, outdated)).isEqualTo("new");
-        }
-    }
-
-    /** Their elections take their logs beyond the backup, which has the later write. */
-    @ParameterizedTest
-    @CsvSource({"2, 0", "2, 2", "3, 0", "3, 2"})
-    void oldImagesOfAllVotersContinueFromTheBackup(int voters, int crashes) throws IOException {
-        try (Platform platform = platform(true, "expect = 1")) {
-            platform.start(1);
-            platform.start(voters - 1);
-            platform.await("all vote", () -> platform.voters().size() == voters);
-            put(platform, "old");
-            List<Instance> all = List.copyOf(platform.running);
-            List<MemoryDirectory> images =
-                    all.stream().map(each -> each.disk.afterCrash()).toList();
-            put(platform, "new");
-            platform.pass(A_WHILE.multipliedBy(4));
-            platform.crash(all);
-
-            breakMount();
-            all.forEach(each -> platform.restart(each, images.get(all.indexOf(each))));
-            for (int crash = 0; crash < crashes; crash++) {
-                platform.pass(A_WHILE);
-                List<Instance> crashed = List.copyOf(platform.running);
-                platform.crash(crashed);
-                crashed.forEach(platform::restart);
-            }
-            platform.pass(A_WHILE);
-            mount(folder);
-            platform.pass(A_WHILE.multipliedBy(20));
-
-            assertThat(read(platform, platform.running.get(0))).isEqualTo("new");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2, 1", "3, 1", "3, 20"})
-    void oldImagesThatHaveLedLoseToTheLogOfAVoterThatReturnsLater(int voters, int writes) {
-        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 hour\narbiter.wait-for-voters = 60 s")) {
-            platform.start(1);
-            platform.start(voters - 1);
-            platform.await("all vote", () -> platform.voters().size() == voters);
-            put(platform, "old");
-            List<Instance> all = List.copyOf(platform.running);
-            List<MemoryDirectory> images =
-                    all.stream().map(each -> each.disk.afterCrash()).toList();
-            for (int write = 0; write < writes; write++) {
-                put(platform, "new");
-            }
-            platform.pass(A_WHILE);
-            platform.crash(all);
-
-            all.subList(1, voters).forEach(each -> platform.restart(each, images.get(all.indexOf(each))));
-            platform.pass(Duration.ofSeconds(30));
-            Instance genuine = platform.restart(all.get(0));
-            platform.pass(A_WHILE.multipliedBy(20));
-
-            assertThat(read(platform, genuine)).isEqualTo("new");
         }
     }
 

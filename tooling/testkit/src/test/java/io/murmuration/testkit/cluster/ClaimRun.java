@@ -333,17 +333,24 @@ final class ClaimRun extends GroupRun {
 
     /** The last voter of the store ends the cluster when the other instance has had its time. */
     void stopAllWithoutTaker() throws ReflectiveOperationException {
-        Instance first = platform.start(1).get(0);
+        // It ends the cluster after four fifths of this time.
+        int seconds = random.nextBoolean() ? 5 : 20;
+        story.add("timeout " + seconds);
+        Instance first = platform.start(1, "murmuration.consensus.shutdown.timeout = " + seconds + " s")
+                .get(0);
         Instance only = platform.start(1).get(0);
         run(only);
         fillStore(first);
         refuseCopies(List.of(first));
         write(only);
-        platform.stop(platform.running);
+        var unused = only.process.leave();
+        platform.pass(Duration.ofSeconds(1));
+        Duration took = platform.stop(platform.running);
         Instance next = platform.launch(1, "").get(0);
         run(next);
         platform.await("the group answers", () -> reads(next));
         assertThat(acknowledged).isOne();
+        assertThat(took).as("the time to stop").isLessThan(Duration.ofSeconds(27));
     }
 
     /** Returns the switch of that fault. */

@@ -93,6 +93,7 @@ record ActorReplicas(
     @Override
     public void releaseStore() {
         hosts.release();
+        saver.owesGroups(arbiter != null);
     }
 
     @Override
@@ -102,20 +103,17 @@ record ActorReplicas(
 
     @Override
     public void parkGroups(Set<String> relieved, Runnable then) {
-        CompletableFuture<Boolean> given = new CompletableFuture<>();
         hosts.groups.parkAll(relieved, () -> {
-            given.complete(true);
+            saver.owesGroups(false);
             then.run();
         });
-        if (arbiter != null) {
-            saver.saveGroupsUnless(given::isDone);
-        }
+        saver.saveGroupsSoon();
     }
 
     /** A group continues from a backup only if the store has the offer of that log. */
     @Override
-    public boolean hasSavedGroups() {
-        return saver.hasSavedGroups() && hosts.groups.handover.owesNothing();
+    public boolean offerSavedGroups() {
+        return saver.hasSavedGroups() && hosts.groups.handover.offerOwed();
     }
 
     @Override
@@ -244,10 +242,11 @@ record ActorReplicas(
     @Override
     public void abandon(Runnable then) {
         hosts.groups.wanted().forEach(node.pendingGroups::add);
-        hosts.abandon(() -> {
+        // The cluster may end while this node stops, which then sets its logs aside.
+        hosts.abandon(() -> saver.saveOwedGroups(() -> {
             gone.run();
             then.run();
-        });
+        }));
     }
 
     @Override

@@ -740,6 +740,7 @@ final class ApplicationGroups {
 
     private CompletionStage<Boolean> giveUntilDone(State state) {
         isLast = true;
+        handover.gives(state);
         return give(state).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {

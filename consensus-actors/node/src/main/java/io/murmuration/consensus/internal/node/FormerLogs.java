@@ -118,10 +118,7 @@ public final class FormerLogs {
     private Map<String, FrozenGroup> readStore(
             Disk disk, ReadLogs read, boolean isAsked, @Nullable ClusterRecord record) {
         return withLog(disk, any -> false, (key, log) -> {
-            SnapshotMeta snapshot = log.snapshot();
-            long last = record == null
-                    ? log.lastIndex()
-                    : record.endForClaim(cluster, snapshot == null ? 0 : snapshot.index(), log.lastIndex(), log::term);
+            long last = record == null ? log.lastIndex() : endForClaim(log, record);
             Parking.Log end = new Parking.Log(
                     log.recovery().identity().replicaId(), last == 0 ? 0 : log.term(last), last, List.of());
             if (!end.isAheadOf(read.store().log())) {
@@ -134,6 +131,24 @@ public final class FormerLogs {
                             .freeze(log, meta -> log.snapshots().open(meta).chunks(), last)
                     : null;
         });
+    }
+
+    /** Without a lease, an old disk image may have served. Those writes still count. */
+    private long endForClaim(SegmentedLog log, ClusterRecord record) {
+        SnapshotMeta snapshot = log.snapshot();
+        long end = record.endForClaim(cluster, snapshot == null ? 0 : snapshot.index(), log.lastIndex(), log::term);
+        return end == log.lastIndex() || revisionAt(log, end) == revisionAt(log, log.lastIndex())
+                ? end
+                : log.lastIndex();
+    }
+
+    /** Returns the revision that a log of the store has after the entry with that index. */
+    static long revisionAt(SegmentedLog log, long index) {
+        SessionTable sessions = new SessionTable();
+        Store store = new Store(sessions);
+        new GroupReplay(store, sessions)
+                .read(log, meta -> log.snapshots().open(meta).chunks(), index);
+        return store.revision();
     }
 
     private static String tryAll(List<Found> all, Consumer<Found> reading) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -100,6 +101,9 @@ final class LogHandover {
     /** The groups whose logs end with this node, and are neither given nor offered yet. */
     private final Set<String> owed = new TreeSet<>();
 
+    /** Their logs, unless an offer is under way. */
+    private final Map<String, State> unoffered = new TreeMap<>();
+
     /** By the names of the groups: the logs whose nodes have not answered. */
     private final Map<String, Map<Parking.Log, BackupPlace.Wanted>> sought = new TreeMap<>();
 
@@ -149,7 +153,19 @@ final class LogHandover {
         return given.thenRunAsync(() -> owed.remove(name), actor).toCompletableFuture();
     }
 
-    boolean owesNothing() {
+    /** Keeps such a log for {@link #offerOwed}, while the store gets it. */
+    void gives(State last) {
+        unoffered.put(last.group(), last);
+    }
+
+    /** Offers the logs that the store is too slow to take. Returns whether it has all offers. */
+    boolean offerOwed() {
+        for (String name : List.copyOf(owed)) {
+            State last = unoffered.remove(name);
+            if (last != null) {
+                offer(last, true).whenCompleteAsync((now, failure) -> gives(last), actor);
+            }
+        }
         return owed.isEmpty();
     }
 

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +56,7 @@ final class StoreSaver {
     /** A write to the disk, since a backup of that log has lacked something. */
     private @Nullable CompletableFuture<Boolean> probe;
 
+    private boolean owesGroups;
     private boolean hasSavedGroups;
     private int failures;
 
@@ -161,16 +161,18 @@ final class StoreSaver {
         return given.equals(groups) ? Saved.ALL_GROUPS : Saved.STORE;
     }
 
-    /**
-     * Saves the logs of a node that has left the store, unless that takes them soon. The node goes
-     * on giving them meanwhile, but its platform may end it first.
-     */
-    void saveGroupsUnless(BooleanSupplier areGiven) {
-        node.after(GIVING, () -> saveGroups(areGiven));
+    /** Sets whether the node has left the store, and has yet to give it the logs of its groups. */
+    void owesGroups(boolean owes) {
+        owesGroups = owes;
     }
 
-    private void saveGroups(BooleanSupplier areGiven) {
-        if (areGiven.getAsBoolean() || !host.isRunning()) {
+    /** Saves them unless the store takes them soon. The node goes on giving them meanwhile. */
+    void saveGroupsSoon() {
+        node.after(GIVING, this::closeAndSaveGroups);
+    }
+
+    private void closeAndSaveGroups() {
+        if (!owesGroups || !host.isRunning()) {
             return;
         }
         List<HostedReplica> open = host.groupsOfApplications();
@@ -178,7 +180,20 @@ final class StoreSaver {
             open.forEach(HostedReplica::drain);
         }
         if (!host.groups.givesLastLogs() || !open.isEmpty() || host.isActive()) {
-            node.after(CATCHING_UP, () -> saveGroups(areGiven));
+            node.after(CATCHING_UP, this::closeAndSaveGroups);
+            return;
+        }
+        saveOwedGroups(() -> {
+            if (!hasSavedGroups && ++failures < MOST_FAILURES) {
+                node.after(GIVING, this::closeAndSaveGroups);
+            }
+        });
+    }
+
+    /** Tries once, if neither the store nor the arbiter has those logs. They must be closed. */
+    void saveOwedGroups(Runnable then) {
+        if (hasSavedGroups || !owesGroups) {
+            then.run();
             return;
         }
         long cluster = host.clusterId();
@@ -186,14 +201,16 @@ final class StoreSaver {
         node.aside(
                 () -> storage.saveGroups(cluster, self),
                 isSaved -> {
-                    hasSavedGroups = isSaved;
                     if (isSaved) {
+                        hasSavedGroups = true;
                         LOG.info("the arbiter has the logs of groups that the store has not taken");
-                    } else if (++failures < MOST_FAILURES) {
-                        saveGroupsUnless(areGiven);
                     }
+                    then.run();
                 },
-                error -> LOG.error("the logs of groups were not saved", error));
+                error -> {
+                    LOG.error("the logs of groups were not saved", error);
+                    then.run();
+                });
     }
 
     boolean hasSavedGroups() {

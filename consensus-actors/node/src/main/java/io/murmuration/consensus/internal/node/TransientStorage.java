@@ -618,11 +618,7 @@ final class TransientStorage {
     /** Returns the revision of the store after all entries of the closed log. */
     private long lastRevision(ReplicaFacts own, ClusterRecord in) {
         try (SegmentedLog files = logs().open(Coordination.STORE, new ReplicaIdentity(in.cluster(), own.replica()))) {
-            SessionTable sessions = new SessionTable();
-            Store store = new Store(sessions);
-            new GroupReplay(store, sessions)
-                    .read(files, meta -> files.snapshots().open(meta).chunks());
-            return store.revision();
+            return FormerLogs.revisionAt(files, files.lastIndex());
         }
     }
 
