@@ -6,6 +6,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.life.LocalReplicas;
@@ -242,7 +243,11 @@ record ActorReplicas(
     @Override
     public void abandon(Runnable then) {
         hosts.groups.wanted().forEach(node.pendingGroups::add);
-        // The cluster may end while this node stops, which then sets its logs aside.
+        // The cluster may end while this node stops. Only a claim has asked for its logs.
+        ClusterRecord record = arbiter == null ? null : arbiter.record();
+        if (record != null && record.cluster() != hosts.clusterId()) {
+            saver.owesGroups(false);
+        }
         hosts.abandon(() -> saver.saveOwedGroups(() -> {
             gone.run();
             then.run();

@@ -740,8 +740,7 @@ final class ApplicationGroups {
 
     private CompletionStage<Boolean> giveUntilDone(State state) {
         isLast = true;
-        handover.gives(state);
-        return give(state).thenCompose(isDone -> {
+        return handover.give(state, () -> give(state)).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {
                 // Nodes that keep each other out of a small store try again at different times.

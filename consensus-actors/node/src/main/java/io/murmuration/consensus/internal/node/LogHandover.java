@@ -48,6 +48,7 @@ final class LogHandover {
     private static final Duration KEPT = Duration.ofSeconds(30);
 
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
+    private static final int SMALL_BYTES = 16 << 10;
 
     /** A log that this node offers. */
     private final class Own {
@@ -110,6 +111,8 @@ final class LogHandover {
     /** Logs are copied one after the other, as they share the line and the heap. */
     private CompletionStage<?> lastCopy = CompletableFuture.completedStage(false);
 
+    private CompletionStage<?> lastGiven = CompletableFuture.completedStage(false);
+
     LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor, Executor aside) {
         this.host = host;
         this.groups = groups;
@@ -132,11 +135,13 @@ final class LogHandover {
         offered.merge(GroupId.of(name), own, (old, next) -> !isKept && old.log.equals(log) ? old : next);
         // Only an existing key lets the next start fence an offer that is still under way.
         return groups.inStore(name)
-                .thenCompose(found -> found.revision() != 0
-                                && found.parking().lacks(log)
-                                && !found.parking().offers().contains(offer)
-                        ? found.set(groups.kv(), found.parking().with(offer))
+                .thenCompose(found -> found.revision() == 0
+                        ? found.set(groups.kv(), found.parking())
                         : CompletableFuture.completedStage(found))
+                .thenCompose(found ->
+                        found.parking().lacks(log) && !found.parking().offers().contains(offer)
+                                ? found.set(groups.kv(), found.parking().with(offer))
+                                : CompletableFuture.completedStage(found))
                 .thenApplyAsync(
                         now -> {
                             if (now.parking().offers().contains(offer)) {
@@ -153,9 +158,18 @@ final class LogHandover {
         return given.thenRunAsync(() -> owed.remove(name), actor).toCompletableFuture();
     }
 
-    /** Keeps such a log for {@link #offerOwed}, while the store gets it. */
-    void gives(State last) {
+    /**
+     * Makes an attempt to give such a log, and keeps it for {@link #offerOwed}. Large logs take
+     * turns, as an offer would wait behind a part of each on a slow line.
+     */
+    CompletionStage<Boolean> give(State last, Supplier<CompletionStage<Boolean>> attempt) {
         unoffered.put(last.group(), last);
+        if (last.parts().bytes() <= SMALL_BYTES) {
+            return attempt.get();
+        }
+        CompletionStage<Boolean> next = lastGiven.thenComposeAsync(before -> attempt.get(), actor);
+        lastGiven = next.exceptionally(reportedByTheCaller -> false);
+        return next;
     }
 
     /** Offers the logs that the store is too slow to take. Returns whether it has all offers. */
@@ -163,7 +177,7 @@ final class LogHandover {
         for (String name : List.copyOf(owed)) {
             State last = unoffered.remove(name);
             if (last != null) {
-                offer(last, true).whenCompleteAsync((now, failure) -> gives(last), actor);
+                offer(last, true).whenCompleteAsync((now, failure) -> unoffered.put(name, last), actor);
             }
         }
         return owed.isEmpty();
