@@ -19,13 +19,16 @@ import java.time.Duration;
  * which Akka sends before {@code Terminated}, passes through all lanes, and each acknowledges it.
  * The other node needs nothing but Artery for that.
  *
- * <p>A lane reads ahead, and so acknowledges a flush just before it delivers the last messages. It
- * has delivered them when it takes its next input, so a second flush follows the first.
- *
  * <p>A flush can be lost like any message. Acknowledgements do not name their flush, so a child
- * sends the next one, while this actor goes on waiting for its own.
+ * makes the next attempt, while this actor goes on waiting for its own.
  */
 final class FlushActor {
+
+    /**
+     * A lane reads two messages ahead, and then takes its steps for them and for the flushes behind
+     * them in turn. It so acknowledges up to three flushes before it has delivered those messages.
+     */
+    private static final int FLUSHES = 6;
 
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
 
@@ -39,16 +42,7 @@ final class FlushActor {
     private FlushActor() {}
 
     static Behavior<Object> create(Address peer) {
-        return Behaviors.setup(context -> {
-            spawn(context, "first", attempt(peer, FIRST_PATIENCE));
-            return Behaviors.receive(Object.class)
-                    .onSignal(Terminated.class, first -> attempt(peer, FIRST_PATIENCE))
-                    .build();
-        });
-    }
-
-    private static void spawn(ActorContext<Object> context, String name, Behavior<Object> attempt) {
-        context.watch(context.spawn(attempt, name, OwnDispatcher.props()));
+        return attempt(peer, FIRST_PATIENCE);
     }
 
     private static Behavior<Object> attempt(Address peer, Duration patience) {
@@ -59,28 +53,32 @@ final class FlushActor {
                     || !(provider.transport() instanceof ArteryTransport artery)) {
                 return Behaviors.stopped(); // Without Artery, as in the test kit, there are no lanes.
             }
-            // Streams that are idle or quarantined get none: nothing is on its way in them.
-            int streams = artery.association(peer).sendFlush(Adapter.toClassic(context.getSelf()), true);
-            if (streams == 0) {
+            int outboundLanes = artery.settings().Advanced().OutboundLanes();
+            int ordinary = 0;
+            int all = 0;
+            for (int i = 0; i < FLUSHES; i++) {
+                // Streams that are idle or quarantined get none: nothing is on its way in them.
+                int streams = artery.association(peer).sendFlush(Adapter.toClassic(context.getSelf()), true);
+                ordinary += streams < outboundLanes ? 0 : outboundLanes;
+                all += streams;
+            }
+            if (all == 0) {
                 return Behaviors.stopped();
             }
-            int outboundLanes = artery.settings().Advanced().OutboundLanes();
+            Sent sent = new Sent(peer, patience, ordinary, all - ordinary);
             return Behaviors.withTimers(timers -> {
                 timers.startSingleTimer(Late.INSTANCE, patience);
-                return waiting(new Sent(peer, patience, streams, outboundLanes), 0);
+                return waiting(sent, 0);
             });
         });
     }
 
-    private record Sent(Address peer, Duration patience, int streams, int outboundLanes) {
+    /** Counts the flushes in the streams for ordinary messages, and in the stream for large ones. */
+    private record Sent(Address peer, Duration patience, int ordinary, int large) {
 
-        /**
-         * Each inbound lane acknowledges the flush of each outbound lane. A further stream is that
-         * for large messages, which has one lane.
-         */
+        /** Each inbound lane acknowledges an ordinary flush. Large messages have one lane. */
         int acknowledgements(int inboundLanes) {
-            int ordinary = streams < outboundLanes ? 0 : outboundLanes;
-            return ordinary * inboundLanes + streams - ordinary;
+            return ordinary * inboundLanes + large;
         }
     }
 
@@ -105,7 +103,8 @@ final class FlushActor {
                             sent.peer());
             return Behaviors.stopped();
         }
-        spawn(context, "again", attempt(sent.peer(), sent.patience().multipliedBy(2)));
+        Behavior<Object> next = attempt(sent.peer(), sent.patience().multipliedBy(2));
+        context.watch(context.spawn(next, "again", OwnDispatcher.props()));
         return waiting(sent, acknowledged);
     }
 }

@@ -18,7 +18,6 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -95,10 +94,11 @@ class NoticeOrderTest {
         }
     }
 
-    @Test
-    void theNoticeWaitsForAMessageThatItsLaneHasReadAndNotDelivered() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6})
+    void theNoticeWaitsForAMessageThatItsLaneHasReadAndNotDelivered(int steps) {
         // A lane reads ahead when it reaches this limit of steps, usually after dozens of messages.
-        String often = "akka.remote.artery.advanced.materializer.sync-processing-limit = 2\n";
+        String often = "akka.remote.artery.advanced.materializer.sync-processing-limit = " + steps + "\n";
         try (TestNode a = TestNode.start("a", PATIENT + often + "murmuration.membership.join.grace = 100 ms");
                 TestNode b = TestNode.start("b", PATIENT)) {
             b.joined(a.joined());
@@ -132,7 +132,7 @@ class NoticeOrderTest {
         try {
             b.kit.createTestProbe().expectTerminated(worker, SOON);
             for (int result : results) {
-                // The flush joins the lane during the first wait.
+                // The flushes join the lane during the first wait.
                 if (result == 0 || result >= results.size() - 2) {
                     seen.expectNoMessage(Duration.ofMillis(200));
                 }
