@@ -7,8 +7,10 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
+import akka.remote.artery.Association;
 import akka.remote.artery.FlushAck;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
@@ -19,33 +21,68 @@ import java.time.Duration;
  * which Akka sends before {@code Terminated}, passes through all lanes, and each acknowledges it.
  * The other node needs nothing but Artery for that.
  *
- * <p>A flush can be lost like any message. Acknowledgements do not name their flush, so a child
- * makes the next attempt, while this actor goes on waiting for its own.
+ * <p>A flush can be lost like any message, so another follows one that is late. Acknowledgements do
+ * not name their flush, so each has a child of its own.
  */
 final class FlushActor {
 
     /**
      * A lane reads two messages ahead, and then takes its steps for them and for the flushes behind
      * them in turn. It so acknowledges up to three flushes before it has delivered those messages.
+     *
+     * <p>The flushes go one after the other, as a full queue has room for one at a time. After a
+     * broken connection, each also waits behind more of what the other node still reads from that.
      */
-    private static final int FLUSHES = 6;
+    static final int FLUSHES = 4;
 
     private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
 
-    /** All attempts together then take as long as Artery lets a handshake take. */
+    /** All waits together then take as long as Artery lets a handshake take. */
     private static final Duration LAST_PATIENCE = Duration.ofSeconds(32);
 
     private enum Late {
         INSTANCE
     }
 
-    private FlushActor() {}
+    private final ActorContext<Object> context;
+    private final TimerScheduler<Object> timers;
+    private final Address peer;
 
-    static Behavior<Object> create(Address peer) {
-        return attempt(peer, FIRST_PATIENCE);
+    private FlushActor(ActorContext<Object> context, TimerScheduler<Object> timers, Address peer) {
+        this.context = context;
+        this.timers = timers;
+        this.peer = peer;
     }
 
-    private static Behavior<Object> attempt(Address peer, Duration patience) {
+    static Behavior<Object> create(Address peer) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new FlushActor(context, timers, peer).next(FLUSHES, FIRST_PATIENCE)));
+    }
+
+    private Behavior<Object> next(int missing, Duration patience) {
+        context.watch(context.spawnAnonymous(flush(peer), OwnDispatcher.props()));
+        timers.startSingleTimer(Late.INSTANCE, patience);
+        return Behaviors.receive(Object.class)
+                .onSignal(
+                        Terminated.class, one -> missing == 1 ? Behaviors.stopped() : next(missing - 1, FIRST_PATIENCE))
+                .onMessageEquals(Late.INSTANCE, () -> onLate(missing, patience))
+                .build();
+    }
+
+    private Behavior<Object> onLate(int missing, Duration patience) {
+        if (patience.compareTo(LAST_PATIENCE) < 0) {
+            return next(missing, patience.multipliedBy(2));
+        }
+        context.getLog()
+                .warn(
+                        "a node has not confirmed messages for a minute, so the notice of a watch may overtake"
+                                + " them: node={}",
+                        peer);
+        return Behaviors.stopped();
+    }
+
+    /** Sends one flush, and stops when all lanes have acknowledged it. */
+    private static Behavior<Object> flush(Address peer) {
         return Behaviors.setup(context -> {
             ExtendedActorSystem system = (ExtendedActorSystem) Adapter.toClassic(context.getSystem());
             if (!peer.hasGlobalScope()
@@ -53,58 +90,29 @@ final class FlushActor {
                     || !(provider.transport() instanceof ArteryTransport artery)) {
                 return Behaviors.stopped(); // Without Artery, as in the test kit, there are no lanes.
             }
-            int outboundLanes = artery.settings().Advanced().OutboundLanes();
-            int ordinary = 0;
-            int all = 0;
-            for (int i = 0; i < FLUSHES; i++) {
-                // Streams that are idle or quarantined get none: nothing is on its way in them.
-                int streams = artery.association(peer).sendFlush(Adapter.toClassic(context.getSelf()), true);
-                ordinary += streams < outboundLanes ? 0 : outboundLanes;
-                all += streams;
-            }
-            if (all == 0) {
+            Association association = artery.association(peer);
+            // Streams that are idle or quarantined get none: nothing is on its way in them.
+            int streams = association.sendFlush(Adapter.toClassic(context.getSelf()), true);
+            if (streams == 0) {
                 return Behaviors.stopped();
             }
-            Sent sent = new Sent(peer, patience, ordinary, all - ordinary);
-            return Behaviors.withTimers(timers -> {
-                timers.startSingleTimer(Late.INSTANCE, patience);
-                return waiting(sent, 0);
-            });
+            int outboundLanes = artery.settings().Advanced().OutboundLanes();
+            int ordinary = association.isOrdinaryMessageStreamActive() ? Math.min(streams, outboundLanes) : 0;
+            return waiting(ordinary, streams - ordinary, 0);
         });
     }
 
-    /** Counts the flushes in the streams for ordinary messages, and in the stream for large ones. */
-    private record Sent(Address peer, Duration patience, int ordinary, int large) {
-
-        /** Each inbound lane acknowledges an ordinary flush. Large messages have one lane. */
-        int acknowledgements(int inboundLanes) {
-            return ordinary * inboundLanes + large;
-        }
-    }
-
-    private static Behavior<Object> waiting(Sent sent, int acknowledged) {
+    /**
+     * Each inbound lane acknowledges the flush of each ordinary outbound lane. The stream for large
+     * messages has one lane.
+     */
+    private static Behavior<Object> waiting(int ordinary, int large, int acknowledged) {
         return Behaviors.receive(Object.class)
                 .onMessage(
                         FlushAck.class,
-                        ack -> acknowledged + 1 >= sent.acknowledgements(ack.expectedAcks())
+                        ack -> acknowledged + 1 >= ordinary * ack.expectedAcks() + large
                                 ? Behaviors.stopped()
-                                : waiting(sent, acknowledged + 1))
-                .onMessageEquals(Late.INSTANCE, () -> Behaviors.setup(context -> again(context, sent, acknowledged)))
-                .onSignal(Terminated.class, child -> Behaviors.stopped())
+                                : waiting(ordinary, large, acknowledged + 1))
                 .build();
-    }
-
-    private static Behavior<Object> again(ActorContext<Object> context, Sent sent, int acknowledged) {
-        if (sent.patience().compareTo(LAST_PATIENCE) >= 0) {
-            context.getLog()
-                    .warn(
-                            "a node has not confirmed messages for a minute, so the notice of a watch may overtake"
-                                    + " them: node={}",
-                            sent.peer());
-            return Behaviors.stopped();
-        }
-        Behavior<Object> next = attempt(sent.peer(), sent.patience().multipliedBy(2));
-        context.watch(context.spawn(next, "again", OwnDispatcher.props()));
-        return waiting(sent, acknowledged);
     }
 }

@@ -268,7 +268,8 @@ public final class Membership implements Extension {
      * address: then the notice is sent at once. So join before you watch actors of other nodes.
      *
      * <p>If the actor has stopped and its node is still a member, the notice comes after the
-     * messages that the actor has sent to this node.
+     * messages that the actor has sent to this node. Those of a connection that breaks can be lost
+     * or come later, as always in Akka.
      *
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
      * revoked then. Watching the same actor again replaces the notice.

@@ -18,7 +18,7 @@ import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,6 +102,9 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         final long viewVersion;
         boolean accepted;
 
+        /** How many requests have gone into the outbox. */
+        long requests;
+
         Watching(Watch<?> watch, long number, @Nullable NodeId member, @Nullable ActorRef<Command> peer, long version) {
             this.watch = watch;
             this.number = number;
@@ -145,10 +148,13 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private final Map<Pair, Watching> watching = new LinkedHashMap<>();
     private final Map<Long, Watching> byNumber = new LinkedHashMap<>();
     private final Map<Served, Serving> serving = new LinkedHashMap<>();
-    private final Map<ActorRef<?>, Integer> uses = new LinkedHashMap<>();
+    private final Map<NodeId, WatchOutbox> outboxes = new HashMap<>();
 
-    /** The requesters for which a flush runs. */
-    private final Set<ActorRef<Command>> flushing = new HashSet<>();
+    /** For each actor that Akka watches, the {@link Watching} and {@link Served} that need it. */
+    private final Map<ActorRef<?>, Set<Object>> uses = new HashMap<>();
+
+    /** The requesters for which a flush runs, with the watches that wait for the next one. */
+    private final Map<ActorRef<Command>, List<Served>> flushing = new HashMap<>();
 
     private long numbers;
 
@@ -206,17 +212,27 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private void add(Watching added) {
         watching.put(new Pair(added.watch.subject(), added.watch.watcher()), added);
         byNumber.put(added.number, added);
-        use(added.watch.subject());
-        use(added.watch.watcher());
+        use(added.watch.subject(), added);
+        use(added.watch.watcher(), added);
     }
 
     private void request(Watching watch) {
-        if (watch.peer != null) {
-            ActorRef<Object> subject = watch.watch.subject().unsafeUpcast().narrow();
-            watch.peer.tell(new Request(
-                    published.self(), watch.number, subject, getContext().getSelf()));
-            resendLater();
+        if (watch.member != null
+                && watch.peer != null
+                && outbox(watch.member, watch.peer).add(requestOf(watch))) {
+            watch.requests++;
         }
+    }
+
+    private Request requestOf(Watching watch) {
+        ActorRef<Object> subject = watch.watch.subject().unsafeUpcast().narrow();
+        return new Request(published.self(), watch.number, subject, getContext().getSelf());
+    }
+
+    private WatchOutbox outbox(NodeId node, ActorRef<Command> peer) {
+        resendLater();
+        return outboxes.computeIfAbsent(
+                node, first -> new WatchOutbox(getContext().getSelf(), peer));
     }
 
     private void resendLater() {
@@ -236,12 +252,17 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             return;
         }
         watching.remove(new Pair(watch.watch.subject(), watch.watch.watcher()));
-        release(watch.watch.subject());
-        release(watch.watch.watcher());
+        release(watch.watch.subject(), watch);
+        release(watch.watch.watcher(), watch);
         if (fire) {
             watch.watch.fire();
-        } else if (watch.peer != null) {
-            watch.peer.tell(new Withdrawn(published.self(), watch.number));
+        }
+        if (watch.member != null && watch.peer != null) {
+            WatchOutbox outbox = outbox(watch.member, watch.peer);
+            long sent = watch.requests - (outbox.remove(requestOf(watch)) ? 1 : 0);
+            if (!fire && sent > 0) {
+                outbox.add(new Withdrawn(published.self(), watch.number));
+            }
         }
     }
 
@@ -249,54 +270,50 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
      * Watches an actor. Watching it again has no effect, unless it has stopped: then Akka notifies
      * again.
      */
-    private void use(ActorRef<?> ref) {
-        uses.merge(ref, 1, Integer::sum);
+    private void use(ActorRef<?> ref, Object watch) {
+        uses.computeIfAbsent(ref, first -> new LinkedHashSet<>(2)).add(watch);
         getContext().watch(ref);
     }
 
-    private void release(ActorRef<?> ref) {
-        if (uses.computeIfPresent(ref, (used, count) -> count == 1 ? null : count - 1) == null) {
+    private void release(ActorRef<?> ref, Object watch) {
+        Set<Object> watches = uses.get(ref);
+        if (watches != null && watches.remove(watch) && watches.isEmpty()) {
+            uses.remove(ref);
             getContext().unwatch(ref);
         }
     }
 
     private Behavior<Command> onTerminated(Terminated terminated) {
         ActorRef<?> ref = terminated.getRef();
-        for (Watching watch : List.copyOf(byNumber.values())) {
-            if (watch.watch.watcher().equals(ref)) {
-                end(watch, false);
-            } else if (watch.watch.subject().equals(ref)) {
-                end(watch, true);
+        for (Object use : List.copyOf(uses.getOrDefault(ref, Set.of()))) {
+            if (use instanceof Watching watch) {
+                end(watch, !watch.watch.watcher().equals(ref));
+            } else if (use instanceof Served served) {
+                onSubjectStopped(served, Objects.requireNonNull(serving.get(served)));
             }
         }
-        Set<ActorRef<Command>> requesters = new LinkedHashSet<>();
-        for (Serving each : serving.values()) {
-            if (each.subject.equals(ref) && each.stage == Stage.WATCHED) {
-                each.stage = Stage.STOPPED;
-                requesters.add(each.requester);
-            }
-        }
-        requesters.forEach(this::flush);
         return this;
     }
 
     /** One flush runs for a node at a time. Subjects that stop meanwhile share the next one. */
-    private void flush(ActorRef<Command> requester) {
-        if (flushing.contains(requester)) {
+    private void onSubjectStopped(Served served, Serving each) {
+        if (each.stage != Stage.WATCHED) {
             return;
         }
-        List<Served> stopped = new ArrayList<>();
-        serving.forEach((served, each) -> {
-            if (each.stage == Stage.STOPPED && each.requester.equals(requester)) {
-                stopped.add(served);
-            }
-        });
-        if (!stopped.isEmpty()) {
-            flushing.add(requester);
-            ActorRef<Object> flush = getContext()
-                    .spawnAnonymous(FlushActor.create(requester.path().address()), OwnDispatcher.props());
-            getContext().watchWith(flush, new Flushed(requester, stopped));
+        each.stage = Stage.STOPPED;
+        List<Served> next = flushing.get(each.requester);
+        if (next != null) {
+            next.add(served);
+        } else {
+            flush(each.requester, List.of(served));
         }
+    }
+
+    private void flush(ActorRef<Command> requester, List<Served> stopped) {
+        flushing.put(requester, new ArrayList<>());
+        ActorRef<Object> flush =
+                getContext().spawnAnonymous(FlushActor.create(requester.path().address()), OwnDispatcher.props());
+        getContext().watchWith(flush, new Flushed(requester, stopped));
     }
 
     private Behavior<Command> onFlushed(Flushed flushed) {
@@ -307,14 +324,16 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 tellStopped(served, each);
             }
         }
-        flushing.remove(flushed.requester());
-        flush(flushed.requester());
+        List<Served> next = flushing.remove(flushed.requester());
+        if (next != null && !next.isEmpty()) {
+            flush(flushed.requester(), next);
+        }
         return this;
     }
 
     private void tellStopped(Served served, Serving each) {
-        each.requester.tell(new Stopped(served.number(), getContext().getSelf()));
-        resendLater();
+        outbox(served.from(), each.requester)
+                .add(new Stopped(served.number(), getContext().getSelf()));
     }
 
     private Behavior<Command> onRequest(Request request) {
@@ -328,7 +347,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                     .warn("request ignored, it asks to watch an actor of another node: subject={}", request.subject());
         } else if (serving.size() < MAX_SERVED) {
             serving.put(served, new Serving(request.subject(), request.replyTo()));
-            use(request.subject());
+            use(request.subject(), served);
             request.replyTo().tell(new Accepted(request.number()));
         } else {
             getContext()
@@ -359,33 +378,48 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Behavior<Command> onSeen(Seen seen) {
         forget(new Served(seen.from(), seen.number()));
+        WatchOutbox outbox = outboxes.get(seen.from());
+        if (outbox != null) {
+            outbox.confirmed(seen.number());
+        }
         return this;
     }
 
     private void forget(Served served) {
         Serving each = serving.remove(served);
         if (each != null) {
-            release(each.subject);
+            release(each.subject, served);
         }
     }
 
     private Behavior<Command> onResend() {
+        MembershipView view = published.view();
+        // A node that recovers gets the requests and reports again.
+        outboxes.keySet().removeIf(node -> !isLive(view, node));
+        for (WatchOutbox outbox : outboxes.values()) {
+            if (outbox.markIfFull()) {
+                resendLater();
+            }
+        }
         for (Watching watch : byNumber.values()) {
             if (watch.peer != null && !watch.accepted) {
                 request(watch);
             }
         }
-        MembershipView view = published.view();
         serving.forEach((served, each) -> {
-            boolean live =
-                    view.member(served.from().name()).filter(Member::isLive).isPresent();
-            if (each.stage == Stage.REPORTED && live) {
+            if (each.stage == Stage.REPORTED && isLive(view, served.from())) {
                 tellStopped(served, each);
             } else if (each.stage == Stage.REPORTED) {
                 resendLater();
             }
         });
         return this;
+    }
+
+    private static boolean isLive(MembershipView view, NodeId node) {
+        return view.member(node.name())
+                .filter(member -> member.isLive() && member.id().equals(node))
+                .isPresent();
     }
 
     private Behavior<Command> onUpdated(Updated updated) {

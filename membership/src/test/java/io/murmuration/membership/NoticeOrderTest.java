@@ -1,9 +1,11 @@
 package io.murmuration.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorPath;
 import akka.actor.ActorRefProvider;
+import akka.actor.Dropped;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.LocalRef;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -11,13 +13,17 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.ArteryTransport;
 import io.murmuration.membership.internal.actor.DirectRef;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -94,11 +100,10 @@ class NoticeOrderTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 6})
-    void theNoticeWaitsForAMessageThatItsLaneHasReadAndNotDelivered(int steps) {
+    @Test
+    void theNoticeWaitsForAMessageThatItsLaneHasReadAndNotDelivered() {
         // A lane reads ahead when it reaches this limit of steps, usually after dozens of messages.
-        String often = "akka.remote.artery.advanced.materializer.sync-processing-limit = " + steps + "\n";
+        String often = "akka.remote.artery.advanced.materializer.sync-processing-limit = 2\n";
         try (TestNode a = TestNode.start("a", PATIENT + often + "murmuration.membership.join.grace = 100 ms");
                 TestNode b = TestNode.start("b", PATIENT)) {
             b.joined(a.joined());
@@ -113,8 +118,7 @@ class NoticeOrderTest {
 
     private static void deliverSlowly(TestNode a, TestNode b, int uid) {
         TestProbe<Object> seen = a.kit.createTestProbe();
-        ActorRefProvider provider = ((ExtendedActorSystem) a.kit.system().classicSystem()).provider();
-        SlowWatcher slow = new SlowWatcher(provider, seen.getRef(), uid);
+        SlowWatcher slow = new SlowWatcher(provider(a), seen.getRef(), uid);
         ActorRef<Object> watcher = Adapter.toTyped(slow);
         // Akka finds a temporary actor only by a path without its id.
         ActorRef<Object> fromB = ActorRefResolver.get(b.kit.system())
@@ -132,7 +136,7 @@ class NoticeOrderTest {
         try {
             b.kit.createTestProbe().expectTerminated(worker, SOON);
             for (int result : results) {
-                // The flushes join the lane during the first wait.
+                // The flush joins the lane during the first wait.
                 if (result == 0 || result >= results.size() - 2) {
                     seen.expectNoMessage(Duration.ofMillis(200));
                 }
@@ -144,6 +148,92 @@ class NoticeOrderTest {
         }
 
         seen.expectMessage(SOON, "ended");
+    }
+
+    /** The worst case: the lane is so slow that all flushes wait in it together. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6})
+    void aLaneDeliversItsMessagesBeforeItHasAcknowledgedAllFlushes(int steps) {
+        String lanes = "akka.remote.artery.advanced { inbound-lanes = 2, materializer.sync-processing-limit = " + steps
+                + " }\n";
+        try (TestNode a = TestNode.start("a", PATIENT + lanes + "murmuration.membership.join.grace = 100 ms");
+                TestNode b = TestNode.start("b", PATIENT)) {
+            b.joined(a.joined());
+            b.awaitLive("a", "b");
+            for (int messages = 2; messages <= 12; messages++) {
+                flushBehind(a, b, messages);
+            }
+        }
+    }
+
+    private static void flushBehind(TestNode a, TestNode b, int messages) {
+        TestProbe<Object> seen = a.kit.createTestProbe();
+        TestProbe<Object> acknowledgements = b.kit.createTestProbe();
+        SlowWatcher slow = new SlowWatcher(provider(a), seen.getRef(), messages);
+        ActorRef<Object> fromB = ActorRefResolver.get(b.kit.system())
+                .resolveActorRef(slow.path().toStringWithAddress(a.kit.system().address()));
+        ArteryTransport artery = (ArteryTransport) ((RemoteActorRefProvider) provider(b)).transport();
+        try {
+            IntStream.range(0, messages).forEach(fromB::tell);
+            for (int i = 0; i < FlushActor.FLUSHES; i++) {
+                artery.association(a.kit.system().address())
+                        .sendFlush(Adapter.toClassic(acknowledgements.getRef()), true);
+            }
+            acknowledgements.receiveSeveralMessages(FlushActor.FLUSHES, SOON); // of the other lane
+
+            slow.permits.release(messages - 1);
+            seen.receiveSeveralMessages(messages - 1, SOON);
+
+            assertThatThrownBy(
+                            () -> acknowledgements.receiveSeveralMessages(FlushActor.FLUSHES, Duration.ofMillis(150)),
+                            "all flushes are acknowledged before the last of %d messages",
+                            messages)
+                    .isInstanceOf(AssertionError.class);
+        } finally {
+            slow.permits.release(messages);
+        }
+        seen.expectMessage(SOON, messages - 1);
+    }
+
+    @Test
+    void thousandsOfWatchesThatBeginAndEndAtOnceDoNotOverflowTheQueue() {
+        try (TestNode a = TestNode.start("a", PATIENT + "murmuration.membership.join.grace = 100 ms");
+                TestNode b = TestNode.start("b", PATIENT)) {
+            b.joined(a.joined());
+            a.awaitLive("a", "b");
+            b.awaitLive("a", "b");
+            TestProbe<Dropped> dropped = a.kit.createTestProbe();
+            for (TestNode node : List.of(a, b)) {
+                node.kit
+                        .system()
+                        .classicSystem()
+                        .eventStream()
+                        .subscribe(Adapter.toClassic(dropped.getRef()), Dropped.class);
+            }
+            List<ActorRef<Job>> workers = IntStream.range(0, 10_000)
+                    .mapToObj(i -> b.kit.spawn(Behaviors.<Job>receiveMessage(job -> Behaviors.stopped())))
+                    .toList();
+            List<ActorRef<Job>> remote =
+                    workers.stream().map(worker -> at(a, b, worker)).toList();
+            TestProbe<Object> leaving = a.kit.createTestProbe();
+            TestProbe<Object> watcher = a.kit.createTestProbe();
+            Job job = new Job(watcher.getRef(), watcher.getRef());
+
+            remote.forEach(worker -> a.membership.watch(worker, leaving.getRef(), "ended"));
+            remote.forEach(worker -> a.membership.watch(worker, watcher.getRef(), worker));
+            workers.get(workers.size() - 1).tell(job);
+            watcher.expectMessage(SOON, remote.get(workers.size() - 1));
+            leaving.stop();
+            workers.forEach(worker -> worker.tell(job));
+
+            assertThat(Set.copyOf(watcher.receiveSeveralMessages(workers.size() - 1, SOON)))
+                    .isEqualTo(Set.copyOf(remote.subList(0, workers.size() - 1)));
+            dropped.expectNoMessage(Duration.ZERO);
+        }
+    }
+
+    private static ActorRefProvider provider(TestNode node) {
+        return ((ExtendedActorSystem) node.kit.system().classicSystem()).provider();
     }
 
     private static ActorRef<Job> at(TestNode a, TestNode b, ActorRef<Job> ofB) {

@@ -14,8 +14,12 @@ import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +97,46 @@ class WatchActorTest {
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         assertThat(subscriptions.receiveMessage(SOON)).isInstanceOf(SubscriptionsActor.Follow.class);
+    }
+
+    @Test
+    void manyReportsGoOneWindowAtATime() {
+        published.view(TestViews.with(OTHER));
+        int watches = 5 * WatchOutbox.WINDOW;
+        for (int number = 2; number <= watches; number++) {
+            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef()));
+        }
+        requester.receiveSeveralMessages(watches - 1, SOON);
+
+        kit.stop(subject);
+
+        Set<Long> reported = new HashSet<>();
+        while (reported.size() < watches) {
+            for (WatchActor.Command report : window(requester)) {
+                long number = ((WatchActor.Stopped) report).number();
+                reported.add(number);
+                actor.tell(new WatchActor.Seen(OTHER, number));
+            }
+            // Nothing but the mark comes until that is confirmed.
+            WatchActor.Stopped mark = requester.expectMessageClass(WatchActor.Stopped.class, SOON);
+            assertThat(mark.number()).isNegative();
+            actor.tell(new WatchActor.Seen(OTHER, mark.number()));
+        }
+        assertThat(reported).allMatch(number -> number >= 1 && number <= watches);
+    }
+
+    /** Returns the messages before the next mark. */
+    private static List<WatchActor.Command> window(TestProbe<WatchActor.Command> peer) {
+        List<WatchActor.Command> window = new ArrayList<>();
+        while (true) {
+            WatchActor.Command next = peer.receiveMessage(SOON);
+            if (!(next instanceof WatchActor.Stopped report && report.number() < 0)) {
+                window.add(next);
+                assertThat(window).hasSizeLessThanOrEqualTo(WatchOutbox.WINDOW);
+            } else if (!window.isEmpty()) {
+                return window;
+            }
+        }
     }
 
     @Test
