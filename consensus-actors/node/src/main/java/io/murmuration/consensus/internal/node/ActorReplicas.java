@@ -114,6 +114,9 @@ record ActorReplicas(
     /** A group continues from a backup only if the store has the offer of that log. */
     @Override
     public boolean offerSavedGroups() {
+        if (!saver.hasSavedGroups()) {
+            hosts.groups.handover.warnOfOwed();
+        }
         return saver.hasSavedGroups() && hosts.groups.handover.offerOwed();
     }
 

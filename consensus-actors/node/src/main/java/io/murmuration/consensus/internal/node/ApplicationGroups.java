@@ -740,7 +740,8 @@ final class ApplicationGroups {
 
     private CompletionStage<Boolean> giveUntilDone(State state) {
         isLast = true;
-        return handover.give(state, () -> give(state)).thenCompose(isDone -> {
+        handover.gives(state);
+        return give(state).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {
                 // Nodes that keep each other out of a small store try again at different times.
@@ -905,7 +906,7 @@ final class ApplicationGroups {
         return inStore(name)
                 .thenCompose(found -> !found.parking().lacks(state.log())
                         ? CompletableFuture.completedStage(true)
-                        : found.give(kv, state.log(), state.parts()).thenApply(ApplicationGroups::given))
+                        : found.give(kv, state, handover.turns).thenApply(ApplicationGroups::given))
                 .exceptionallyComposeAsync(failure -> offerInstead(state, GroupClient.causeOf(failure)), actor)
                 .thenApplyAsync(isDone -> isDone, actor);
     }

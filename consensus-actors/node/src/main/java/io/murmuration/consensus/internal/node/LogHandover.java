@@ -48,7 +48,6 @@ final class LogHandover {
     private static final Duration KEPT = Duration.ofSeconds(30);
 
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(2);
-    private static final int SMALL_BYTES = 16 << 10;
 
     /** A log that this node offers. */
     private final class Own {
@@ -111,7 +110,7 @@ final class LogHandover {
     /** Logs are copied one after the other, as they share the line and the heap. */
     private CompletionStage<?> lastCopy = CompletableFuture.completedStage(false);
 
-    private CompletionStage<?> lastGiven = CompletableFuture.completedStage(false);
+    final PartTurns turns = new PartTurns();
 
     LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor, Executor aside) {
         this.host = host;
@@ -158,18 +157,17 @@ final class LogHandover {
         return given.thenRunAsync(() -> owed.remove(name), actor).toCompletableFuture();
     }
 
-    /**
-     * Makes an attempt to give such a log, and keeps it for {@link #offerOwed}. Large logs take
-     * turns, as an offer would wait behind a part of each on a slow line.
-     */
-    CompletionStage<Boolean> give(State last, Supplier<CompletionStage<Boolean>> attempt) {
+    /** Keeps such a log for {@link #offerOwed}, while the store gets it. */
+    void gives(State last) {
         unoffered.put(last.group(), last);
-        if (last.parts().bytes() <= SMALL_BYTES) {
-            return attempt.get();
+    }
+
+    /** The platform may end this node before the store has those logs, and no backup has them. */
+    void warnOfOwed() {
+        if (!owed.isEmpty() && groups.isNews("owed logs")) {
+            LOG.error(
+                    "groups may end with the files of this node, as the store still lacks their logs: groups={}", owed);
         }
-        CompletionStage<Boolean> next = lastGiven.thenComposeAsync(before -> attempt.get(), actor);
-        lastGiven = next.exceptionally(reportedByTheCaller -> false);
-        return next;
     }
 
     /** Offers the logs that the store is too slow to take. Returns whether it has all offers. */
@@ -177,7 +175,7 @@ final class LogHandover {
         for (String name : List.copyOf(owed)) {
             State last = unoffered.remove(name);
             if (last != null) {
-                offer(last, true).whenCompleteAsync((now, failure) -> unoffered.put(name, last), actor);
+                turns.waitFor(offer(last, true)).whenCompleteAsync((now, failure) -> gives(last), actor);
             }
         }
         return owed.isEmpty();

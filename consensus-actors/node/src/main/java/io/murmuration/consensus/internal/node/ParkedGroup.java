@@ -69,18 +69,23 @@ record ParkedGroup(String name, long revision, Parking parking) {
     }
 
     /** Gives a log, whose content is a {@link GroupImage}. */
-    CompletionStage<ParkedGroup> give(Kv kv, Parking.Log log, Spool content) {
+    CompletionStage<ParkedGroup> give(Kv kv, GroupLogs.State state, PartTurns turns) {
         if (revision == 0) {
             // Parts that fill the store can then be deleted without a further key.
-            return set(kv, parking).thenCompose(created -> created.give(kv, log, content));
+            return set(kv, parking).thenCompose(created -> created.give(kv, state, turns));
         }
+        Parking.Log log = state.log();
+        Spool content = state.parts();
         int parts = log.isAheadOf(parking.best()) ? content.size() : 0;
         long bytes = content.bytes();
         CompletionStage<Long> written = parts > 1 ? room(kv, bytes) : CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
             int number = part;
-            written = written.thenCompose(before ->
-                    change(kv, Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false))));
+            written = written.thenCompose(before -> turns.send(
+                    bytes,
+                    () -> change(
+                            kv,
+                            Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false)))));
         }
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
     }

@@ -840,10 +840,18 @@ final class TransientStorage {
         return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
     }
 
-    /** Saves the closed logs of the store and the groups. Returns whether the backup has all. */
-    boolean saveGroups(long cluster, String node) {
+    /**
+     * Saves the closed logs of the store and the groups. Returns whether the backup has all, and
+     * whether others find it: a folder without a record may be an empty mount point.
+     */
+    boolean saveGroups(long cluster, String node) throws IOException {
         hasLeftOut = false;
-        return leaveLogs(cluster, node, true) && !hasLeftOut;
+        boolean hasAll = leaveLogs(cluster, node, true) && !hasLeftOut;
+        if (hasAll && !writer.await(() -> watched().hasRecord())) {
+            LOG.error("the arbiter has no record, so other nodes may not find the logs of groups in its backup");
+            return false;
+        }
+        return hasAll;
     }
 
     /** The arbiter may have room for a part of that. The store comes first, as time is short. */

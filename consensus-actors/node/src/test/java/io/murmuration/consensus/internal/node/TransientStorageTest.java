@@ -61,6 +61,19 @@ class TransientStorageTest {
     private Path folder;
 
     private static boolean saveWhatFits(TransientBackups backups) throws IOException {
+        Backup failed = new Backup(
+                new Backup.Head(7, "a", Instant.EPOCH, true, List.of()),
+                Stream.of("store", "large", "small")
+                        .map(name -> new FrozenGroup(name, 1, 1, 1, () -> null))
+                        .toList());
+        return withClosedLogs(backups, storage -> storage.saveWhatFits(failed));
+    }
+
+    private interface Saving {
+        boolean by(TransientStorage storage) throws IOException;
+    }
+
+    private static boolean withClosedLogs(TransientBackups backups, Saving saving) throws IOException {
         LogSettings log = LogSettings.DEFAULT.inHeap();
         try (NodeDirectory directory = NodeDirectory.inMemory("a")) {
             new TransientFounding(7, List.of(SELF), NOW_MICROS, null, false, QuietTimes.NONE)
@@ -73,12 +86,7 @@ class TransientStorageTest {
                         .takeGroup(group, SELF, new SnapshotMeta(1, 2, Configuration.EMPTY), content)
                         .close();
             });
-            Backup failed = new Backup(
-                    new Backup.Head(7, "a", Instant.EPOCH, true, List.of()),
-                    Stream.of("store", "large", "small")
-                            .map(name -> new FrozenGroup(name, 1, 1, 1, () -> null))
-                            .toList());
-            return new TransientStorage(CoordinationSettings.defaults(), directory, backups, null).saveWhatFits(failed);
+            return saving.by(new TransientStorage(CoordinationSettings.defaults(), directory, backups, null));
         }
     }
 
@@ -93,6 +101,19 @@ class TransientStorageTest {
                     }
                     return result;
                 });
+    }
+
+    @Test
+    void theLogsOfGroupsCountAsSavedOnlyWhereTheRecordIs() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 2);
+
+        assertThat(withClosedLogs(backups, storage -> storage.saveGroups(7, "a")))
+                .as("in an empty mount point")
+                .isFalse();
+
+        new FolderArbiter(folder).swap("murmuration-shop.record", null, RECORD);
+        assertThat(withClosedLogs(backups, storage -> storage.saveGroups(7, "a")))
+                .isTrue();
     }
 
     @Test
