@@ -33,6 +33,8 @@ record ActorReplicas(
         CoordinationActor node, ReplicaHost hosts, @Nullable ArbiterClient arbiter, StoreSaver saver, Runnable gone)
         implements LocalReplicas {
 
+    private static final Duration SLOW_GIVING = Duration.ofSeconds(5);
+
     @Override
     public void found(Acceptance acceptance, long replica) {
         hosts.found(acceptance, replica);
@@ -109,14 +111,16 @@ record ActorReplicas(
             then.run();
         });
         saver.saveGroupsSoon();
+        node.after(SLOW_GIVING, () -> {
+            if (!saver.hasSavedGroups()) {
+                hosts.groups.handover.warnOfOwed();
+            }
+        });
     }
 
     /** A group continues from a backup only if the store has the offer of that log. */
     @Override
     public boolean offerSavedGroups() {
-        if (!saver.hasSavedGroups()) {
-            hosts.groups.handover.warnOfOwed();
-        }
         return saver.hasSavedGroups() && hosts.groups.handover.offerOwed();
     }
 

@@ -110,6 +110,8 @@ final class LogHandover {
     /** Logs are copied one after the other, as they share the line and the heap. */
     private CompletionStage<?> lastCopy = CompletableFuture.completedStage(false);
 
+    private long failedCopies;
+
     final PartTurns turns = new PartTurns();
 
     LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor, Executor aside) {
@@ -164,7 +166,7 @@ final class LogHandover {
 
     /** The platform may end this node before the store has those logs, and no backup has them. */
     void warnOfOwed() {
-        if (!owed.isEmpty() && groups.isNews("owed logs")) {
+        if (!owed.isEmpty()) {
             LOG.error(
                     "groups may end with the files of this node, as the store still lacks their logs: groups={}", owed);
         }
@@ -226,19 +228,8 @@ final class LogHandover {
         return all;
     }
 
-    /** The offer of a node that is gone stays in the store, and must not hold up other copies. */
     private CompletionStage<Boolean> take(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
-        long offering = offer.log().replica();
-        return host.calls(name)
-                .within(FIRST_ANSWER)
-                .ask((core, deadline, now) ->
-                        core.askAt(offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now))
-                .handleAsync(
-                        (isThere, silence) -> silence == null
-                                ? inTurn(() -> copy(name, offer, isNeeded))
-                                : copyFromBackup(name, offer.log(), silence),
-                        actor)
-                .thenCompose(replica -> replica)
+        return copyFromAnywhere(name, offer, isNeeded)
                 .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
                 .handleAsync(
                         (done, failure) -> failure == null
@@ -246,9 +237,35 @@ final class LogHandover {
                         actor);
     }
 
+    /** The offer of a node that is gone stays in the store, and must not hold up other copies. */
+    private CompletionStage<Long> copyFromAnywhere(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
+        long offering = offer.log().replica();
+        return host.calls(name)
+                .within(FIRST_ANSWER)
+                .ask((core, deadline, now) ->
+                        core.askAt(offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now))
+                .handleAsync(
+                        (isThere, silence) -> silence == null
+                                ? copyInTurn(name, offer, isNeeded)
+                                : copyFromBackup(name, offer.log(), silence),
+                        actor)
+                .thenCompose(replica -> replica);
+    }
+
+    /** After a copy has failed, those that wait ask again whether their node is still there. */
+    private CompletionStage<Long> copyInTurn(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
+        long failed = failedCopies;
+        return inTurn(() -> failed == failedCopies ? copy(name, offer, isNeeded) : CompletableFuture.completedStage(0L))
+                .thenComposeAsync(
+                        replica -> replica == 0
+                                ? copyFromAnywhere(name, offer, isNeeded)
+                                : CompletableFuture.completedStage(replica),
+                        actor);
+    }
+
     private CompletionStage<Long> inTurn(Supplier<CompletionStage<Long>> copying) {
         CompletionStage<Long> next = lastCopy.thenComposeAsync(before -> copying.get(), actor);
-        lastCopy = next.exceptionally(reportedByTheCaller -> 0L);
+        lastCopy = next.exceptionallyAsync(reportedByTheCaller -> ++failedCopies, actor);
         return next;
     }
 
