@@ -2,6 +2,8 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.Replicated;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -10,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The scripts in which a claim must find the writes that another node has. */
@@ -329,6 +333,31 @@ final class ClaimRun extends GroupRun {
         platform.await("the group answers", () -> reads(heir));
         assertThat(acknowledged).isPositive();
         assertThat(took).as("the time to stop").isLessThan(Duration.ofSeconds(27));
+    }
+
+    /** The instance falls silent when the first of its logs is copied, and the others wait for their turn. */
+    void fallSilentWhileLogsAreCopied() throws ReflectiveOperationException {
+        Instance heir = platform.start(1).get(0);
+        Instance only = platform.start(1).get(0);
+        List<Replicated<String, String>> groups = IntStream.range(0, 12)
+                .mapToObj(number -> Memo.named("memo-" + number))
+                .toList();
+        groups.forEach(only.coordination::run);
+        groups.forEach(each -> platform.await(only.coordination.ask(each).apply(each.name())));
+        fillStore(heir);
+        Map<?, ?> folders = ReadErrors.folders(heir.disk);
+        var unused = only.process.leave();
+        platform.awaitExactly(
+                () -> folders.keySet().stream().anyMatch(each -> each.toString().contains("groups/memo-")));
+        platform.cutOff(List.of(only), true);
+        Duration began = platform.elapsed();
+        groups.forEach(heir.coordination::run);
+        for (Replicated<String, String> each : groups) {
+            platform.await(
+                    each.name() + " answers",
+                    () -> each.name().equals(answer(heir.coordination.ask(each).ask("", ReadMode.LINEARIZABLE))));
+        }
+        assertThat(platform.elapsed().minus(began)).isLessThan(Duration.ofMinutes(1));
     }
 
     /** The last voter of the store ends the cluster when the other instance has had its time. */
