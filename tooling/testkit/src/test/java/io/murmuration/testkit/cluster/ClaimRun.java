@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -335,7 +334,7 @@ final class ClaimRun extends GroupRun {
         assertThat(took).as("the time to stop").isLessThan(Duration.ofSeconds(27));
     }
 
-    /** The instance falls silent when the first of its logs is copied, and the others wait for their turn. */
+    /** The instance falls silent when one log is copied, and the others wait for their turn. */
     void fallSilentWhileLogsAreCopied() throws ReflectiveOperationException {
         Instance heir = platform.start(1).get(0);
         Instance only = platform.start(1).get(0);
@@ -345,11 +344,14 @@ final class ClaimRun extends GroupRun {
         groups.forEach(only.coordination::run);
         groups.forEach(each -> platform.await(only.coordination.ask(each).apply(each.name())));
         fillStore(heir);
-        Map<?, ?> folders = ReadErrors.folders(heir.disk);
+        AtomicBoolean isSilent = new AtomicBoolean();
+        ReadErrors.atCreation(heir.disk, COPY + "-0", () -> {
+            if (!isSilent.getAndSet(true)) {
+                platform.cutOff(List.of(only), true);
+            }
+        });
         var unused = only.process.leave();
-        platform.awaitExactly(
-                () -> folders.keySet().stream().anyMatch(each -> each.toString().contains("groups/memo-")));
-        platform.cutOff(List.of(only), true);
+        platform.await("the first log is copied", isSilent::get);
         Duration began = platform.elapsed();
         groups.forEach(heir.coordination::run);
         for (Replicated<String, String> each : groups) {
@@ -357,7 +359,7 @@ final class ClaimRun extends GroupRun {
                     each.name() + " answers",
                     () -> each.name().equals(answer(heir.coordination.ask(each).ask("", ReadMode.LINEARIZABLE))));
         }
-        assertThat(platform.elapsed().minus(began)).isLessThan(Duration.ofMinutes(1));
+        assertThat(platform.elapsed().minus(began)).isLessThan(Duration.ofSeconds(30));
     }
 
     /** The last voter of the store ends the cluster when the other instance has had its time. */
