@@ -1,5 +1,6 @@
 package io.murmuration.spring;
 
+import akka.actor.typed.ActorSystem;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,5 +69,10 @@ final class Applications {
                 .map(setting -> setting.split("=", 2))
                 .forEach(setting -> all.put(setting[0], setting[1]));
         return all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new);
+    }
+
+    /** Akka derives the future of the typed system from this one, and may complete it just later. */
+    static boolean hasEnded(ActorSystem<?> system) {
+        return system.classicSystem().whenTerminated().isCompleted();
     }
 }

@@ -60,7 +60,7 @@ class MurmurationAutoConfigurationTest {
             context.stop();
             assertThatThrownBy(context::start).rootCause().hasMessageContaining("create a new context");
         }
-        assertThat(system.getWhenTerminated().toCompletableFuture()).isDone();
+        assertThat(Applications.hasEnded(system)).isTrue();
     }
 
     /** Spring 7 pauses test contexts that are not in use, and starts them again. */
@@ -109,7 +109,7 @@ class MurmurationAutoConfigurationTest {
             assertThat(context.getBean(Membership.class).self().name()).isEqualTo("own");
             assertThat(context.getBean(LockProvider.class)).isNotInstanceOf(MurmurationLockProvider.class);
         }
-        assertThat(system.getWhenTerminated().toCompletableFuture()).isDone();
+        assertThat(Applications.hasEnded(system)).isTrue();
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -165,7 +165,7 @@ class MurmurationAutoConfigurationTest {
     void theNodeEndsIfTheApplicationCannotStart() {
         assertThatThrownBy(() -> Applications.start(Failing.class)).rootCause().hasMessage("this bean fails");
 
-        assertThat(FAILED.get().getWhenTerminated().toCompletableFuture()).isDone();
+        assertThat(Applications.hasEnded(FAILED.get())).isTrue();
     }
 
     /** Spring prints the description alone, not a stack trace. */

@@ -114,7 +114,7 @@ class TransientInstancesTest {
             system = last.getBean(ActorSystem.class);
             kv(last).put("greeting", "hello").toCompletableFuture().join();
         }
-        assertThat(system.getWhenTerminated().toCompletableFuture()).isDone();
+        assertThat(Applications.hasEnded(system)).isTrue();
 
         try (ConfigurableApplicationContext next = Applications.start(Plain.class, settings)) {
             assertThat(kv(next).get("greeting").toCompletableFuture().join()).isPresent();
