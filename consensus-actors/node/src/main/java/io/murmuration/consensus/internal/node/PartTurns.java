@@ -27,7 +27,7 @@ final class PartTurns {
         long bytes = Math.min(logBytes, MOST_BYTES);
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         CompletableFuture<T> sent = new CompletableFuture<>();
-        turn.thenCompose(now -> sending.get()).whenComplete((result, failure) -> {
+        var unused = turn.thenCompose(now -> sending.get()).whenComplete((result, failure) -> {
             // The next part of this log queues up first, or two logs would take turns.
             if (failure == null) {
                 sent.complete(result);
