@@ -16,7 +16,7 @@ class PartTurnsTest {
     private final List<String> sent = new ArrayList<>();
     private final Queue<CompletableFuture<Boolean>> line = new ArrayDeque<>();
 
-    private CompletableFuture<Boolean> give(String name, int parts, long bytes) {
+    private CompletionStage<Boolean> give(String name, int parts, long bytes) {
         CompletionStage<Boolean> given = CompletableFuture.completedStage(true);
         for (int part = 0; part < parts; part++) {
             given = given.thenCompose(before -> turns.send(bytes, () -> {
@@ -26,7 +26,7 @@ class PartTurnsTest {
                 return stored;
             }));
         }
-        return given.toCompletableFuture();
+        return given;
     }
 
     private void storeAll() {
@@ -37,7 +37,7 @@ class PartTurnsTest {
 
     @Test
     void aSmallerLogWaitsForOnePartOfALargerOneAndThenGoesWhole() {
-        CompletableFuture<Boolean> archive = give("archive", 4, 1_000_000);
+        CompletionStage<Boolean> archive = give("archive", 4, 1_000_000);
         give("orders", 2, 500_000);
         give("flags", 1, 20_000);
 
@@ -61,7 +61,7 @@ class PartTurnsTest {
 
     @Test
     void noPartStartsWhileAnOfferIsUnderWay() {
-        CompletableFuture<Boolean> archive = give("archive", 3, 700_000);
+        CompletionStage<Boolean> archive = give("archive", 3, 700_000);
         CompletableFuture<Boolean> offer = new CompletableFuture<>();
         turns.waitFor(offer);
 
@@ -75,12 +75,12 @@ class PartTurnsTest {
 
     @Test
     void aPartThatFailsEndsOnlyItsOwnLog() {
-        CompletableFuture<Boolean> refused = give("refused", 2, 500_000);
+        CompletionStage<Boolean> refused = give("refused", 2, 500_000);
         CompletableFuture<Boolean> unreadable = turns.<Boolean>send(600_000, () -> {
                     throw new IllegalStateException("the disk fails");
                 })
                 .toCompletableFuture();
-        CompletableFuture<Boolean> archive = give("archive", 3, 700_000);
+        CompletionStage<Boolean> archive = give("archive", 3, 700_000);
 
         line.remove().completeExceptionally(new IllegalStateException("the store is full"));
         storeAll();
