@@ -274,6 +274,8 @@ public final class Membership implements Extension {
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
      * revoked then. Watching the same actor again replaces the notice.
      *
+     * <p>A node serves 65,536 watches of other nodes. Further ones wait for room, and it logs that.
+     *
      * @throws IllegalArgumentException if one of the two nodes runs on Akka, and the other on Pekko
      */
     public <T> void watch(ActorRef<?> subject, ActorRef<T> watcher, T notice) {

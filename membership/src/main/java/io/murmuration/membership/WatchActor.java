@@ -18,12 +18,14 @@ import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Requests and reports are repeated until they are confirmed, since messages between nodes may be
  * lost. The end of the other node itself is seen in the view.
  *
+ * <p>Either node may give a watch up while it takes the other one for gone, and that may return. So
+ * both ask about their watches in turn, which renews a missing one and ends a needless one.
+ *
  * <p>A report could overtake the last messages of the actor, so a {@link FlushActor} runs first.
  *
  * <p>A watch between two nodes is identified by the watching node's id and a number that it chose.
@@ -41,7 +46,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     /** The messages that the actor accepts. */
     sealed interface Command
-            permits Watch, Unwatch, Updated, Resend, Request, Accepted, Withdrawn, Stopped, Seen, Flushed {}
+            permits Watch, Unwatch, Updated, Resend, Renew, Request, Accepted, Withdrawn, Stopped, Seen, Flushed {}
 
     /** Notifies {@code watcher} when {@code subject} has terminated. */
     record Watch<T>(ActorRef<?> subject, ActorRef<T> watcher, T notice) implements Command {
@@ -61,12 +66,20 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         INSTANCE
     }
 
+    enum Renew implements Command {
+        INSTANCE
+    }
+
     /** Asks the node of {@code subject} to watch it. */
     record Request(NodeId from, long number, ActorRef<Object> subject, ActorRef<Command> replyTo)
             implements Command, WireMessage {}
 
-    /** The subject is being watched. */
-    record Accepted(long number) implements Command, WireMessage {}
+    /**
+     * The subject is being watched.
+     *
+     * @param asker wants a {@link Withdrawn} if the watch has ended. Earlier releases ignore it
+     */
+    record Accepted(long number, @Nullable ActorRef<Command> asker) implements Command, WireMessage {}
 
     /** The watch has ended. */
     record Withdrawn(NodeId from, long number) implements Command, WireMessage {}
@@ -88,6 +101,11 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private static final Duration RESEND = Duration.ofMillis(500);
 
+    private static final Duration RENEW = Duration.ofSeconds(5);
+
+    /** How many watches of each side are asked about at a time. */
+    private static final int RENEWED = 512;
+
     private record Pair(ActorRef<?> subject, ActorRef<?> watcher) {}
 
     /**
@@ -95,7 +113,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
      * node.
      */
     private static final class Watching {
-        final Watch<?> watch;
+        Watch<?> watch;
         final long number;
         final @Nullable NodeId member;
         final @Nullable ActorRef<Command> peer;
@@ -157,6 +175,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private final Map<ActorRef<Command>, List<Served>> flushing = new HashMap<>();
 
     private long numbers;
+    private boolean hasRefused;
 
     /** The view after the last update, or null before the first. */
     private @Nullable MembershipView followed;
@@ -175,6 +194,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 .onMessage(Unwatch.class, this::onUnwatch)
                 .onMessage(Updated.class, this::onUpdated)
                 .onMessageEquals(Resend.INSTANCE, this::onResend)
+                .onMessageEquals(Renew.INSTANCE, this::onRenew)
                 .onMessage(Request.class, this::onRequest)
                 .onMessage(Accepted.class, this::onAccepted)
                 .onMessage(Withdrawn.class, this::onWithdrawn)
@@ -186,7 +206,11 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     private Behavior<Command> onWatch(Watch<?> watch) {
-        end(watching.get(new Pair(watch.subject(), watch.watcher())), false);
+        Watching known = watching.get(new Pair(watch.subject(), watch.watcher()));
+        if (known != null) {
+            known.watch = watch;
+            return this;
+        }
         akka.actor.Address address = watch.subject().path().address();
         if (!address.hasGlobalScope()) {
             add(new Watching(watch, ++numbers, null, null, 0));
@@ -194,18 +218,20 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         }
         // The published view can lack a change that this actor has already received.
         MembershipView view = followed != null ? followed : published.view();
-        for (Member member : view.live()) {
-            if (member.endpoint(Attributes.AKKA)
-                    .filter(address.toString()::equals)
-                    .isPresent()) {
-                ActorRef<Command> peer = resolver.resolveActorRef(address + "/system/" + MembershipNode.WATCH_NAME);
-                Watching added = new Watching(watch, ++numbers, member.id(), peer, view.version());
-                add(added);
-                request(added);
-                return this;
-            }
+        // A process that has ended can still be live in the view, beside a later one at its address.
+        Member member = view.live().stream()
+                .filter(each -> each.endpoint(Attributes.AKKA).equals(Optional.of(address.toString())))
+                .max(Comparator.comparingLong(each -> each.id().uid()))
+                .orElse(null);
+        if (member == null) {
+            watch.fire();
+            return this;
         }
-        watch.fire();
+        ActorRef<Command> peer = resolver.resolveActorRef(address + "/system/" + MembershipNode.WATCH_NAME);
+        Watching added = new Watching(watch, ++numbers, member.id(), peer, view.version());
+        add(added);
+        request(added);
+        renewLater();
         return this;
     }
 
@@ -239,6 +265,42 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         if (!timers.isTimerActive(Resend.INSTANCE)) {
             timers.startSingleTimer(Resend.INSTANCE, Resend.INSTANCE, RESEND);
         }
+    }
+
+    private void renewLater() {
+        if (!timers.isTimerActive(Renew.INSTANCE)) {
+            timers.startSingleTimer(Renew.INSTANCE, Renew.INSTANCE, RENEW);
+        }
+    }
+
+    private Behavior<Command> onRenew() {
+        for (Watching watch : next(byNumber, RENEWED).values()) {
+            request(watch);
+        }
+        MembershipView view = published.view();
+        next(serving, hasRefused ? MAX_SERVED : RENEWED).forEach((served, each) -> {
+            if (each.stage == Stage.WATCHED && isLive(view, served.from())) {
+                outbox(served.from(), each.requester)
+                        .add(new Accepted(served.number(), getContext().getSelf()));
+            }
+        });
+        if (hasRefused) {
+            hasRefused = false;
+            getContext().getLog().warn("watches of other nodes wait, as their limit is reached: limit={}", MAX_SERVED);
+        }
+        if (!serving.isEmpty() || byNumber.values().stream().anyMatch(watch -> watch.peer != null)) {
+            renewLater();
+        }
+        return this;
+    }
+
+    /** Returns the first entries, and moves them to the end. */
+    private static <K, V> Map<K, V> next(Map<K, V> all, int count) {
+        Map<K, V> first = new LinkedHashMap<>();
+        all.entrySet().stream().limit(count).forEach(each -> first.put(each.getKey(), each.getValue()));
+        first.keySet().forEach(all::remove);
+        all.putAll(first);
+        return first;
     }
 
     private Behavior<Command> onUnwatch(Unwatch unwatch) {
@@ -340,7 +402,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         Served served = new Served(request.from(), request.number());
         Serving known = serving.get(served);
         if (known != null) {
-            request.replyTo().tell(new Accepted(request.number()));
+            request.replyTo().tell(new Accepted(request.number(), null));
         } else if (request.subject().path().address().hasGlobalScope()) {
             getContext()
                     .getLog()
@@ -348,11 +410,10 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         } else if (serving.size() < MAX_SERVED) {
             serving.put(served, new Serving(request.subject(), request.replyTo()));
             use(request.subject(), served);
-            request.replyTo().tell(new Accepted(request.number()));
+            renewLater();
+            request.replyTo().tell(new Accepted(request.number(), null));
         } else {
-            getContext()
-                    .getLog()
-                    .warn("request of another node to watch an actor ignored, limit reached: limit={}", MAX_SERVED);
+            hasRefused = true;
         }
         return this;
     }
@@ -361,6 +422,8 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         Watching watch = byNumber.get(accepted.number());
         if (watch != null) {
             watch.accepted = true;
+        } else if (accepted.asker() != null) {
+            accepted.asker().tell(new Withdrawn(published.self(), accepted.number()));
         }
         return this;
     }
@@ -397,7 +460,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         // A node that recovers gets the requests and reports again.
         outboxes.keySet().removeIf(node -> !isLive(view, node));
         for (WatchOutbox outbox : outboxes.values()) {
-            if (outbox.markIfFull()) {
+            if (outbox.repeatIfFull()) {
                 resendLater();
             }
         }

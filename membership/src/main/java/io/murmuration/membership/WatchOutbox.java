@@ -19,6 +19,9 @@ final class WatchOutbox {
     /** An eighth of Artery's queue. The answers to the other node's window take as much. */
     static final int WINDOW = 128;
 
+    /** So many follow a repeated mark. A queue that keeps overflowing has room for few at a time. */
+    static final int TRICKLE = 4;
+
     private final ActorRef<Command> self;
     private final ActorRef<Command> peer;
     private final Set<Command> waiting = new LinkedHashSet<>();
@@ -50,20 +53,31 @@ final class WatchOutbox {
         }
     }
 
-    /** Sends the mark if the window is full, and returns whether it is. */
-    boolean markIfFull() {
+    /** Repeats the mark if the window is full, and returns whether it is. */
+    boolean repeatIfFull() {
         if (room == 0) {
             peer.tell(new WatchActor.Stopped(mark, self));
+            send(TRICKLE);
         }
         return room == 0;
     }
 
     private void send() {
-        for (Iterator<Command> next = waiting.iterator(); room > 0 && next.hasNext(); ) {
+        if (room > 0) {
+            room -= send(room);
+            if (room == 0) {
+                peer.tell(new WatchActor.Stopped(mark, self));
+            }
+        }
+    }
+
+    /** Returns how many it has sent. */
+    private int send(int most) {
+        int sent = 0;
+        for (Iterator<Command> next = waiting.iterator(); sent < most && next.hasNext(); sent++) {
             peer.tell(next.next());
             next.remove();
-            room--;
-            markIfFull();
         }
+        return sent;
     }
 }

@@ -232,6 +232,32 @@ class NoticeOrderTest {
         }
     }
 
+    @Test
+    void theNoticeComesIfTheOtherNodeHasGivenTheWatchUp() {
+        try (TestNode a = TestNode.start("a", PATIENT + "murmuration.membership.join.grace = 100 ms");
+                TestNode b = TestNode.start("b", PATIENT)) {
+            b.joined(a.joined());
+            a.awaitLive("a", "b");
+            b.awaitLive("a", "b");
+            TestProbe<Object> watcher = a.kit.createTestProbe();
+            ActorRef<Job> worker = b.kit.spawn(Behaviors.ignore());
+            ActorRef<Job> ended = b.kit.spawn(Behaviors.ignore());
+            b.kit.stop(ended);
+            a.membership.watch(at(a, b, worker), watcher.getRef(), "worker");
+            // This notice shows that the watch before it is accepted.
+            a.membership.watch(at(a, b, ended), watcher.getRef(), "ended");
+            watcher.expectMessage(SOON, "ended");
+
+            // That is what b does when it removes a, which may return.
+            ActorRefResolver.get(b.kit.system())
+                    .resolveActorRef("/system/" + MembershipNode.WATCH_NAME)
+                    .tell(new WatchActor.Withdrawn(a.membership.self(), 1));
+            b.kit.stop(worker);
+
+            watcher.expectMessage(SOON, "worker");
+        }
+    }
+
     private static ActorRefProvider provider(TestNode node) {
         return ((ExtendedActorSystem) node.kit.system().classicSystem()).provider();
     }

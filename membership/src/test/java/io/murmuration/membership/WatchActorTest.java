@@ -14,7 +14,6 @@ import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,7 @@ class WatchActorTest {
     @BeforeEach
     void request() {
         actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef()));
-        requester.expectMessage(SOON, new WatchActor.Accepted(1));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, null));
     }
 
     @AfterEach
@@ -54,14 +53,14 @@ class WatchActorTest {
     @Test
     void aRepeatedRequestIsAcceptedAgainAndWatchedOnce() {
         actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef()));
-        requester.expectMessage(SOON, new WatchActor.Accepted(1));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, null));
 
         kit.stop(subject);
 
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         actor.tell(new WatchActor.Seen(OTHER, 1));
         actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef()));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
     }
 
     @Test
@@ -71,14 +70,14 @@ class WatchActorTest {
 
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(2));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
         requester.expectMessage(SOON, new WatchActor.Stopped(2, actor));
     }
 
     @Test
     void aWithdrawnRequestIsNotReported() {
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
         actor.tell(new WatchActor.Withdrawn(OTHER, 1));
 
         kit.stop(subject);
@@ -110,33 +109,36 @@ class WatchActorTest {
 
         kit.stop(subject);
 
+        List<WatchActor.Command> first = requester.receiveSeveralMessages(WatchOutbox.WINDOW + 1, SOON);
+        WatchActor.Stopped mark = (WatchActor.Stopped) first.get(WatchOutbox.WINDOW);
+        assertThat(mark.number()).isNegative();
+        // The window stays shut until the mark is confirmed.
+        requester.expectMessage(SOON, mark);
         Set<Long> reported = new HashSet<>();
         while (reported.size() < watches) {
-            for (WatchActor.Command report : window(requester)) {
-                long number = ((WatchActor.Stopped) report).number();
-                reported.add(number);
-                actor.tell(new WatchActor.Seen(OTHER, number));
+            if (requester.receiveMessage(SOON) instanceof WatchActor.Stopped report) {
+                actor.tell(new WatchActor.Seen(OTHER, report.number()));
+                if (report.number() > 0) {
+                    reported.add(report.number());
+                }
             }
-            // Nothing but the mark comes until that is confirmed.
-            WatchActor.Stopped mark = requester.expectMessageClass(WatchActor.Stopped.class, SOON);
-            assertThat(mark.number()).isNegative();
-            actor.tell(new WatchActor.Seen(OTHER, mark.number()));
         }
-        assertThat(reported).allMatch(number -> number >= 1 && number <= watches);
     }
 
-    /** Returns the messages before the next mark. */
-    private static List<WatchActor.Command> window(TestProbe<WatchActor.Command> peer) {
-        List<WatchActor.Command> window = new ArrayList<>();
-        while (true) {
-            WatchActor.Command next = peer.receiveMessage(SOON);
-            if (!(next instanceof WatchActor.Stopped report && report.number() < 0)) {
-                window.add(next);
-                assertThat(window).hasSizeLessThanOrEqualTo(WatchOutbox.WINDOW);
-            } else if (!window.isEmpty()) {
-                return window;
-            }
-        }
+    @Test
+    void aNodeAsksWhetherTheWatchesThatItServesAreStillNeeded() {
+        published.view(TestViews.with(OTHER));
+
+        actor.tell(WatchActor.Renew.INSTANCE);
+
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, actor));
+    }
+
+    @Test
+    void aWatchThatHasEndedIsWithdrawnWhenItsServerAsks() {
+        actor.tell(new WatchActor.Accepted(77, requester.getRef()));
+
+        requester.expectMessage(SOON, new WatchActor.Withdrawn(published.self(), 77));
     }
 
     @Test
@@ -162,11 +164,29 @@ class WatchActorTest {
         actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
 
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
         watcher.expectNoMessage(Duration.ZERO);
 
         happens(new MembershipEvent.MemberLeft(3, other(MemberState.LEFT)));
         watcher.expectMessage(SOON, "gone");
+    }
+
+    @Test
+    void aWatchBelongsToTheLatestOfTwoMembersAtOneAddress() {
+        Member earlier = other(MemberState.ALIVE);
+        Member later = new Member(new NodeId("renamed", 8), 0, MemberState.ALIVE, earlier.attributes());
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(TestViews.with())));
+        happens(new MembershipEvent.MemberUp(2, earlier));
+        happens(new MembershipEvent.MemberUp(3, later));
+        TestProbe<String> watcher = kit.createTestProbe();
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "first"));
+
+        happens(new MembershipEvent.MemberLeft(4, other(MemberState.LEFT)));
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "second"));
+        // The second call has kept the number of the first.
+        actor.tell(new WatchActor.Stopped(1, requester.getRef()));
+
+        watcher.expectMessage(SOON, "second");
     }
 
     private void happens(MembershipEvent event) {
