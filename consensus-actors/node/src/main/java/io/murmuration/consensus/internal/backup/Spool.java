@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Spool extends AbstractList<byte[]> {
 
-    static final int PART_BYTES = 256 << 10;
+    public static final int PART_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
     private static final int PARTS_IN_HEAP = 2;

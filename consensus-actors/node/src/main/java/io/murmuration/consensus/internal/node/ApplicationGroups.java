@@ -96,7 +96,7 @@ final class ApplicationGroups {
     private final Set<String> loggedReasons = new TreeSet<>();
 
     /** Whether the node has taken the last state of its groups, and starts none any more. */
-    private boolean ended;
+    private volatile boolean ended;
 
     private final Set<String> collected = new TreeSet<>();
     private boolean isCollecting;
@@ -282,7 +282,7 @@ final class ApplicationGroups {
         Kv kv = kv();
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
-        return found.state(kv)
+        return found.state(kv, () -> !ended)
                 .thenComposeAsync(state -> withLog(found.name(), () -> logs.continueFrom(state, cluster, self)), actor)
                 .thenCompose(replica -> found.set(kv, found.parking().takenBy(replica)))
                 .thenApply(taken -> {
@@ -903,10 +903,11 @@ final class ApplicationGroups {
             return CompletableFuture.completedStage(true);
         }
         Kv kv = kv();
+        BooleanSupplier isNeeded = isLast ? () -> true : () -> !ended;
         return inStore(name)
                 .thenCompose(found -> !found.parking().lacks(state.log())
                         ? CompletableFuture.completedStage(true)
-                        : found.give(kv, state, handover.turns).thenApply(ApplicationGroups::given))
+                        : found.give(kv, state, handover.turns, isNeeded).thenApply(ApplicationGroups::given))
                 .exceptionallyComposeAsync(failure -> offerInstead(state, GroupClient.causeOf(failure)), actor)
                 .thenApplyAsync(isDone -> isDone, actor);
     }
@@ -939,7 +940,7 @@ final class ApplicationGroups {
         });
     }
 
-    private long nowNanos() {
+    long nowNanos() {
         return Surroundings.of(context.getSystem()).nowNanos();
     }
 

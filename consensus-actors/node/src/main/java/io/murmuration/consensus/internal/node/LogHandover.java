@@ -107,12 +107,11 @@ final class LogHandover {
     /** By the names of the groups: the logs whose nodes have not answered. */
     private final Map<String, Map<Parking.Log, BackupPlace.Wanted>> sought = new TreeMap<>();
 
-    /** Logs are copied one after the other, as they share the line and the heap. */
-    private CompletionStage<?> lastCopy = CompletableFuture.completedStage(false);
+    /** By the endpoints of the nodes from which logs are being copied. */
+    private final Map<String, OfferedLog.Line> lines = new HashMap<>();
 
-    private long failedCopies;
-
-    final PartTurns turns = new PartTurns();
+    /** The line to the store. */
+    final PartTurns turns;
 
     LogHandover(ReplicaHost host, ApplicationGroups groups, GroupLogs logs, Executor actor, Executor aside) {
         this.host = host;
@@ -120,6 +119,7 @@ final class LogHandover {
         this.logs = logs;
         this.actor = actor;
         this.aside = aside;
+        turns = new PartTurns(groups::nowNanos);
     }
 
     /**
@@ -228,17 +228,8 @@ final class LogHandover {
         return all;
     }
 
-    private CompletionStage<Boolean> take(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
-        return copyFromAnywhere(name, offer, isNeeded)
-                .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
-                .handleAsync(
-                        (done, failure) -> failure == null
-                                || notCopied(name, GroupClient.causeOf(failure).getMessage()),
-                        actor);
-    }
-
     /** The offer of a node that is gone stays in the store, and must not hold up other copies. */
-    private CompletionStage<Long> copyFromAnywhere(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
+    private CompletionStage<Boolean> take(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
         long offering = offer.log().replica();
         return host.calls(name)
                 .within(FIRST_ANSWER)
@@ -246,27 +237,15 @@ final class LogHandover {
                         core.askAt(offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now))
                 .handleAsync(
                         (isThere, silence) -> silence == null
-                                ? copyInTurn(name, offer, isNeeded)
+                                ? copy(name, offer, isNeeded)
                                 : copyFromBackup(name, offer.log(), silence),
                         actor)
-                .thenCompose(replica -> replica);
-    }
-
-    /** After a copy has failed, those that wait ask again whether their node is still there. */
-    private CompletionStage<Long> copyInTurn(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
-        long failed = failedCopies;
-        return inTurn(() -> failed == failedCopies ? copy(name, offer, isNeeded) : CompletableFuture.completedStage(0L))
-                .thenComposeAsync(
-                        replica -> replica == 0
-                                ? copyFromAnywhere(name, offer, isNeeded)
-                                : CompletableFuture.completedStage(replica),
+                .thenCompose(replica -> replica)
+                .thenCompose(replica -> elect(name, offer, replica).handle((done, unknown) -> true))
+                .handleAsync(
+                        (done, failure) -> failure == null
+                                || notCopied(name, GroupClient.causeOf(failure).getMessage()),
                         actor);
-    }
-
-    private CompletionStage<Long> inTurn(Supplier<CompletionStage<Long>> copying) {
-        CompletionStage<Long> next = lastCopy.thenComposeAsync(before -> copying.get(), actor);
-        lastCopy = next.exceptionallyAsync(reportedByTheCaller -> ++failedCopies, actor);
-        return next;
     }
 
     /** Returns the replica of the copy, or fails with the silence of the offering node. */
@@ -291,7 +270,7 @@ final class LogHandover {
                 .thenComposeAsync(
                         saved -> {
                             LOG.info("copying an offered log from a backup: group={}", name);
-                            return inTurn(() -> keep(name, saved.end(), saved.parts()))
+                            return keep(name, saved.end(), saved.parts())
                                     .whenComplete(
                                             (replica, failure) -> saved.parts().clear());
                         },
@@ -301,10 +280,23 @@ final class LogHandover {
     /** Returns the replica of the copy. */
     private CompletionStage<Long> copy(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
         Spool parts = new Spool(logs.directory().folder());
-        return new OfferedLog(host.calls(name), offer.endpoint(), offer.log(), actor, isNeeded)
-                .copyTo(parts)
+        OfferedLog.Line line = lines.computeIfAbsent(offer.endpoint(), at -> new OfferedLog.Line(at, groups::nowNanos));
+        line.copies.add(parts);
+        return new OfferedLog(host.calls(name), line, offer.log(), actor, isNeeded)
+                .copyTo(parts, this::heapOfCopies)
+                .whenComplete((all, failure) -> {
+                    line.copies.remove(parts);
+                    lines.values().removeIf(each -> each.copies.isEmpty());
+                })
                 .thenCompose(all -> keep(name, offer.log(), all))
                 .whenComplete((replica, failure) -> parts.clear());
+    }
+
+    private long heapOfCopies() {
+        return lines.values().stream()
+                .flatMap(line -> line.copies.stream())
+                .mapToLong(Spool::heapBytes)
+                .sum();
     }
 
     private CompletionStage<Long> keep(String name, Parking.Log end, Spool parts) {

@@ -1,5 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.Spool;
@@ -8,10 +10,15 @@ import io.murmuration.consensus.internal.node.GroupLogs.State;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,11 +38,44 @@ final class OfferedLog {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration ANSWER = Duration.ofSeconds(15);
 
-    /** Other offers get their turn then. The node goes on reading, and is asked again later. */
+    /** The node goes on reading then, and is asked again later. */
     private static final int MOST_PAUSES = 50;
 
+    /** The line from one node, which the copies of its logs share. */
+    static final class Line {
+
+        final Set<Spool> copies = new HashSet<>();
+        private final String endpoint;
+        private final PartTurns turns;
+        private final AtomicLong silences = new AtomicLong();
+
+        Line(String endpoint, LongSupplier nanos) {
+            this.endpoint = endpoint;
+            turns = new PartTurns(nanos);
+        }
+
+        /** If the node does not answer one question, those that wait behind it fail too. */
+        private CompletionStage<byte[]> ask(long logBytes, Supplier<CompletionStage<byte[]>> question) {
+            long before = silences.get();
+            return turns.send(logBytes, () -> {
+                if (silences.get() != before) {
+                    throw new IllegalStateException("the node at " + endpoint + " does not answer");
+                }
+                return question.get().whenComplete((answer, failure) -> {
+                    if (failure != null && !isRefusal(GroupClient.causeOf(failure))) {
+                        silences.incrementAndGet();
+                    }
+                });
+            });
+        }
+
+        private static boolean isRefusal(Throwable cause) {
+            return cause instanceof CoordinationException refused && refused.reason() == Reason.CHANGE_REFUSED;
+        }
+    }
+
     private final GroupClient group;
-    private final String endpoint;
+    private final Line line;
     private final Parking.Log log;
     private final Executor actor;
     private final BooleanSupplier isNeeded;
@@ -45,11 +85,12 @@ final class OfferedLog {
     private long bytes;
 
     private int pauses;
+    private LongSupplier heapBytes = () -> 0;
 
     /** @param isNeeded is asked in the actor */
-    OfferedLog(GroupClient group, String endpoint, Parking.Log log, Executor actor, BooleanSupplier isNeeded) {
+    OfferedLog(GroupClient group, Line line, Parking.Log log, Executor actor, BooleanSupplier isNeeded) {
         this.group = group.within(ANSWER);
-        this.endpoint = endpoint;
+        this.line = line;
         this.log = log;
         this.actor = actor;
         this.isNeeded = isNeeded;
@@ -66,8 +107,13 @@ final class OfferedLog {
                 .array();
     }
 
-    /** Adds all parts, and completes in the actor. */
-    CompletionStage<Spool> copyTo(Spool parts) {
+    /**
+     * Adds all parts, and completes in the actor.
+     *
+     * @param heapBytes what all copies of this node hold in the heap
+     */
+    CompletionStage<Spool> copyTo(Spool parts, LongSupplier heapBytes) {
+        this.heapBytes = heapBytes;
         watch();
         if (!copied.isDone()) {
             askForNext(parts);
@@ -86,10 +132,18 @@ final class OfferedLog {
 
     private void askForNext(Spool parts) {
         int next = parts.size() + 1;
-        group.body(
-                        (core, deadline, now) -> core.askAt(
-                                endpoint, id -> new Request.CopyState(id, log.replica(), next), deadline, now),
-                        done -> done.body())
+        // The first part tells the size, so it comes before the later ones of other logs.
+        line.ask(
+                        bytes == 0 ? Spool.PART_BYTES : bytes,
+                        () -> copied.isDone()
+                                ? CompletableFuture.completedStage(new byte[0])
+                                : group.body(
+                                        (core, deadline, now) -> core.askAt(
+                                                line.endpoint,
+                                                id -> new Request.CopyState(id, log.replica(), next),
+                                                deadline,
+                                                now),
+                                        done -> done.body()))
                 .thenAcceptAsync(answer -> take(answer, parts), actor)
                 .exceptionallyAsync(
                         failure -> {
@@ -103,7 +157,7 @@ final class OfferedLog {
         if (copied.isDone()) {
             return;
         } else if (answer.length == 0 && ++pauses > MOST_PAUSES) {
-            throw new IllegalStateException("the node at " + endpoint + " still reads it from its disk");
+            throw new IllegalStateException("the node at " + line.endpoint + " still reads it from its disk");
         } else if (answer.length == 0) {
             group.timing().after(PAUSE, () -> askForNext(parts));
             return;
@@ -115,11 +169,11 @@ final class OfferedLog {
             throw new IllegalStateException("the log has changed since it was offered");
         }
         if (bytes == 0) {
-            LOG.info("copying an offered log: from={} bytes={}", endpoint, all);
+            LOG.info("copying an offered log: from={} bytes={}", line.endpoint, all);
         }
         bytes = all;
         parts.add(Arrays.copyOfRange(answer, HEAD_BYTES, answer.length));
-        if (parts.heapBytes() > Runtime.getRuntime().maxMemory() / 4) {
+        if (heapBytes.getAsLong() > Runtime.getRuntime().maxMemory() / 4) {
             throw new IllegalStateException(
                     "neither the disk of this node nor its heap has room for the log's " + bytes + " bytes");
         } else if (parts.bytes() < bytes) {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -68,11 +69,11 @@ record ParkedGroup(String name, long revision, Parking parking) {
                         "#" + Long.toHexString(log.replica()) + "/" + log.term() + "/" + log.index() + "/" + part));
     }
 
-    /** Gives a log, whose content is a {@link GroupImage}. */
-    CompletionStage<ParkedGroup> give(Kv kv, GroupLogs.State state, PartTurns turns) {
+    /** Gives a log, whose content is a {@link GroupImage}. Any thread asks {@code isNeeded}. */
+    CompletionStage<ParkedGroup> give(Kv kv, GroupLogs.State state, PartTurns turns, BooleanSupplier isNeeded) {
         if (revision == 0) {
             // Parts that fill the store can then be deleted without a further key.
-            return set(kv, parking).thenCompose(created -> created.give(kv, state, turns));
+            return set(kv, parking).thenCompose(created -> created.give(kv, state, turns, isNeeded));
         }
         Parking.Log log = state.log();
         Spool content = state.parts();
@@ -81,13 +82,20 @@ record ParkedGroup(String name, long revision, Parking parking) {
         CompletionStage<Long> written = parts > 1 ? room(kv, bytes) : CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
             int number = part;
-            written = written.thenCompose(before -> turns.send(
-                    bytes,
-                    () -> change(
-                            kv,
-                            Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false)))));
+            written = written.thenCompose(before -> turns.send(bytes, () -> {
+                goOnIf(parts == 1 || isNeeded.getAsBoolean());
+                return change(
+                        kv, Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false)));
+            }));
         }
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
+    }
+
+    /** A node that stops must not wait for a long transfer before it saves its logs. */
+    private static void goOnIf(boolean isNeeded) {
+        if (!isNeeded) {
+            throw new IllegalStateException("this node stops");
+        }
     }
 
     /** Each attempt with a log that does not fit would fill the store for all its users. */
@@ -109,11 +117,12 @@ record ParkedGroup(String name, long revision, Parking parking) {
     }
 
     /** Returns the best log, at the position at which the group continues. */
-    CompletionStage<FrozenGroup> state(Kv kv) {
+    CompletionStage<FrozenGroup> state(Kv kv, BooleanSupplier isNeeded) {
         List<byte[]> all = new ArrayList<>();
         CompletionStage<Boolean> done = CompletableFuture.completedStage(true);
         for (Bytes key : partKeys()) {
-            done = done.thenCompose(before -> kv.get(key.utf8()))
+            done = done.thenRun(() -> goOnIf(isNeeded.getAsBoolean()))
+                    .thenCompose(before -> kv.get(key.utf8()))
                     .thenApply(found -> all.add(
                             found.orElseThrow(ParkedGroup::changed).value().toArray()));
         }

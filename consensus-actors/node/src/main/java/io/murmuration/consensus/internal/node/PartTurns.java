@@ -1,67 +1,95 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.internal.backup.Spool;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the parts of logs go to the store. They share one line, and a node that stops has
- * little time. So smaller logs go first, and few bytes are under way, as an offer waits behind
- * them. Any thread may use it.
+ * Decides when the parts of logs go over one line. A node that stops has little time, so smaller
+ * logs go first. No more is under way than the line carries promptly, as an offer waits behind it.
+ * Any thread may use it.
  */
 final class PartTurns {
 
-    /** The parts of a larger log go alone. */
-    static final int MOST_BYTES = 64 << 10;
+    /** What may be under way at first. A larger part goes alone. */
+    static final int FIRST_WINDOW = 64 << 10;
 
-    private record Waiting(long logBytes, long bytes, CompletableFuture<Boolean> turn) {}
+    /** A part that takes no longer widens the window, and another one halves it. */
+    static final Duration PROMPT = Duration.ofMillis(500);
 
+    private record Waiting(long logBytes, CompletableFuture<Long> turn) {
+
+        long bytes() {
+            return Math.min(logBytes, Spool.PART_BYTES);
+        }
+    }
+
+    private final LongSupplier nanos;
     private final Queue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::logBytes));
+    private long window = FIRST_WINDOW;
     private long underWay;
+    private int offers;
+
+    PartTurns(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
 
     /** Sends a part of a log with {@code logBytes} when it is its turn. */
     <T> CompletionStage<T> send(long logBytes, Supplier<CompletionStage<T>> sending) {
-        long bytes = Math.min(logBytes, MOST_BYTES);
-        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        Waiting part = new Waiting(logBytes, new CompletableFuture<>());
         CompletableFuture<T> sent = new CompletableFuture<>();
-        var unused = turn.thenCompose(now -> sending.get()).whenComplete((result, failure) -> {
+        var unused = part.turn().thenCompose(began -> sending.get()).whenComplete((result, failure) -> {
+            boolean isPrompt =
+                    failure == null && nanos.getAsLong() - part.turn().join() <= PROMPT.toNanos();
             // The next part of this log queues up first, or two logs would take turns.
             if (failure == null) {
                 sent.complete(result);
             } else {
                 sent.completeExceptionally(failure);
             }
-            count(-bytes);
+            change(() -> {
+                underWay -= part.bytes();
+                boolean isIdle = underWay == 0 && waiting.isEmpty();
+                window = isIdle ? FIRST_WINDOW : isPrompt ? window + growth(part) : Math.max(FIRST_WINDOW, window / 2);
+            });
         });
-        synchronized (this) {
-            waiting.add(new Waiting(logBytes, bytes, turn));
-        }
-        count(0);
+        change(() -> waiting.add(part));
         return sent;
     }
 
-    /** Starts no part until {@code urgent} is done. */
-    <T> CompletionStage<T> waitFor(CompletionStage<T> urgent) {
-        count(MOST_BYTES);
-        return urgent.whenComplete((result, failure) -> count(-MOST_BYTES));
+    /** Only a log that waits for room needs a wider window. */
+    private long growth(Waiting part) {
+        return waiting.size() > 1 ? part.bytes() : 0;
     }
 
-    private void count(long change) {
-        for (long more = change; ; more = 0) {
-            Waiting next;
-            synchronized (this) {
-                underWay += more;
-                next = waiting.peek();
-                if (next == null || underWay + next.bytes() > MOST_BYTES) {
-                    return;
-                }
-                waiting.remove();
-                underWay += next.bytes();
-            }
-            next.turn().complete(true);
+    /** Starts no part until {@code offer} is done. */
+    <T> CompletionStage<T> waitFor(CompletionStage<T> offer) {
+        change(() -> offers++);
+        return offer.whenComplete((result, failure) -> change(() -> offers--));
+    }
+
+    private void change(Runnable change) {
+        synchronized (this) {
+            change.run();
         }
+        for (Waiting next = next(); next != null; next = next()) {
+            next.turn().complete(nanos.getAsLong());
+        }
+    }
+
+    private synchronized @Nullable Waiting next() {
+        Waiting next = waiting.peek();
+        if (next == null || offers > 0 || (underWay > 0 && underWay + next.bytes() > window)) {
+            return null;
+        }
+        underWay += next.bytes();
+        return waiting.remove();
     }
 }

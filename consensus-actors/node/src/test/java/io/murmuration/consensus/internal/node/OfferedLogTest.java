@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.Spool;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class OfferedLogTest {
@@ -45,9 +47,13 @@ class OfferedLogTest {
     };
 
     private final GroupClient group = new GroupClient(1, sent::add, Duration.ofSeconds(1), timing);
-    private final OfferedLog offered = new OfferedLog(group, "a:1", END, Runnable::run, () -> isNeeded);
-    private final CompletableFuture<Spool> copy =
-            offered.copyTo(new Spool(null)).toCompletableFuture();
+    private final OfferedLog.Line line = new OfferedLog.Line("a:1", timing::nowNanos);
+    private final CompletableFuture<Spool> copy = copyOver(line).toCompletableFuture();
+
+    private CompletionStage<Spool> copyOver(OfferedLog.Line from) {
+        Spool parts = new Spool(null);
+        return new OfferedLog(group, from, END, Runnable::run, () -> isNeeded).copyTo(parts, parts::heapBytes);
+    }
 
     private static byte[] part(Parking.Log end, int number) {
         Spool parts = new Spool(null);
@@ -77,12 +83,36 @@ class OfferedLogTest {
     }
 
     @Test
-    void aNodeWhoseReadHangsLeavesTheTurnToOtherOffers() {
+    void aCopyEndsIfTheReadOfTheOtherNodeHangs() {
         for (int round = 0; round < 100 && !sent.isEmpty(); round++) {
             answer(new byte[0]);
         }
 
         assertThatThrownBy(() -> copy.getNow(null)).hasMessageContaining("still reads it");
+    }
+
+    @Test
+    void aLogOfAnotherNodeDoesNotWaitForThisLine() {
+        CompletionStage<Spool> behind = copyOver(line);
+        assertThat(sent).hasSize(1);
+        sent.clear();
+
+        CompletionStage<Spool> other = copyOver(new OfferedLog.Line("b:1", timing::nowNanos));
+        answer(part(END, 1));
+        answer(part(END, 2));
+
+        assertThat(other).isCompleted();
+        assertThat(behind).isNotDone();
+    }
+
+    @Test
+    void aNodeThatStopsFetchesNoFurtherPartOfAParkedLog() {
+        ParkedGroup parked = new ParkedGroup("memo", 1, Parking.NONE.with(END, 2));
+
+        assertThatThrownBy(() -> parked.state(new Kv(group), () -> false)
+                        .toCompletableFuture()
+                        .getNow(null))
+                .hasMessageContaining("this node stops");
     }
 
     @Test

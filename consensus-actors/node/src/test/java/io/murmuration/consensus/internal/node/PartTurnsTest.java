@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class PartTurnsTest {
 
-    private final PartTurns turns = new PartTurns();
+    private long nanos;
+    private final PartTurns turns = new PartTurns(() -> nanos);
     private final List<String> sent = new ArrayList<>();
     private final Queue<CompletableFuture<Boolean>> line = new ArrayDeque<>();
 
@@ -29,8 +31,10 @@ class PartTurnsTest {
         return given;
     }
 
+    /** Each part takes long. */
     private void storeAll() {
         while (!line.isEmpty()) {
+            nanos += 2 * PartTurns.PROMPT.toNanos();
             line.remove().complete(true);
         }
     }
@@ -50,13 +54,31 @@ class PartTurnsTest {
     @Test
     void smallLogsGoTogetherUpToALimitOfTheirSum() {
         for (int group = 0; group < 40; group++) {
-            give("group-" + group, 1, PartTurns.MOST_BYTES / 4);
+            give("group-" + group, 1, PartTurns.FIRST_WINDOW / 4);
         }
         assertThat(line).hasSize(4);
 
         storeAll();
 
         assertThat(sent).hasSize(40).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aLineThatIsLongButFastCarriesMoreWithEachRoundTrip() {
+        for (int group = 0; group < 300; group++) {
+            give("group-" + group, 1, 14_000);
+        }
+
+        int roundTrips = 0;
+        for (; !line.isEmpty(); roundTrips++) {
+            nanos += Duration.ofMillis(160).toNanos();
+            for (int arrived = line.size(); arrived > 0; arrived--) {
+                line.remove().complete(true);
+            }
+        }
+
+        assertThat(sent).hasSize(300);
+        assertThat(roundTrips).isLessThan(10);
     }
 
     @Test
