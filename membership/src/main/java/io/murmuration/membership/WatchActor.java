@@ -218,7 +218,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         }
         // The published view can lack a change that this actor has already received.
         MembershipView view = followed != null ? followed : published.view();
-        // A process that has ended can still be live in the view, beside a later one at its address.
+        // A process that has ended can be live in the view, beside a later one at its address.
         Member member = view.live().stream()
                 .filter(each -> each.endpoint(Attributes.AKKA).equals(Optional.of(address.toString())))
                 .max(Comparator.comparingLong(each -> each.id().uid()))

@@ -19,7 +19,7 @@ final class WatchOutbox {
     /** An eighth of Artery's queue. The answers to the other node's window take as much. */
     static final int WINDOW = 128;
 
-    /** So many follow a repeated mark. A queue that keeps overflowing has room for few at a time. */
+    /** So many follow a repeated mark. A queue that overflows has room for few at a time. */
     static final int TRICKLE = 4;
 
     private final ActorRef<Command> self;

@@ -71,7 +71,7 @@ final class Applications {
         return all.entrySet().stream().map(setting -> "--" + setting).toArray(String[]::new);
     }
 
-    /** Akka derives the future of the typed system from this one, and may complete it just later. */
+    /** Akka derives the future of the typed system from this one, and may complete it later. */
     static boolean hasEnded(ActorSystem<?> system) {
         return system.classicSystem().whenTerminated().isCompleted();
     }
