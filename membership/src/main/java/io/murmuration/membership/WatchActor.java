@@ -207,10 +207,12 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Behavior<Command> onWatch(Watch<?> watch) {
         Watching known = watching.get(new Pair(watch.subject(), watch.watcher()));
-        if (known != null) {
+        // A reference without an id may mean a later actor of that name now.
+        if (known != null && watch.subject().path().uid() != 0) {
             known.watch = watch;
             return this;
         }
+        end(known, false);
         akka.actor.Address address = watch.subject().path().address();
         if (!address.hasGlobalScope()) {
             add(new Watching(watch, ++numbers, null, null, 0));
@@ -245,7 +247,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private void request(Watching watch) {
         if (watch.member != null
                 && watch.peer != null
-                && outbox(watch.member, watch.peer).add(requestOf(watch))) {
+                && outbox(watch.member, watch.peer).add(requestOf(watch), watch.peer)) {
             watch.requests++;
         }
     }
@@ -275,13 +277,15 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Behavior<Command> onRenew() {
         for (Watching watch : next(byNumber, RENEWED).values()) {
-            request(watch);
+            if (watch.accepted && watch.member != null && watch.peer != null) {
+                outbox(watch.member, watch.peer).renew(requestOf(watch), watch.peer);
+            }
         }
         MembershipView view = published.view();
         next(serving, hasRefused ? MAX_SERVED : RENEWED).forEach((served, each) -> {
             if (each.stage == Stage.WATCHED && isLive(view, served.from())) {
                 outbox(served.from(), each.requester)
-                        .add(new Accepted(served.number(), getContext().getSelf()));
+                        .renew(new Accepted(served.number(), getContext().getSelf()), each.requester);
             }
         });
         if (hasRefused) {
@@ -323,7 +327,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             WatchOutbox outbox = outbox(watch.member, watch.peer);
             long sent = watch.requests - (outbox.remove(requestOf(watch)) ? 1 : 0);
             if (!fire && sent > 0) {
-                outbox.add(new Withdrawn(published.self(), watch.number));
+                outbox.add(new Withdrawn(published.self(), watch.number), watch.peer);
             }
         }
     }
@@ -395,7 +399,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private void tellStopped(Served served, Serving each) {
         outbox(served.from(), each.requester)
-                .add(new Stopped(served.number(), getContext().getSelf()));
+                .add(new Stopped(served.number(), getContext().getSelf()), each.requester);
     }
 
     private Behavior<Command> onRequest(Request request) {

@@ -2,9 +2,8 @@ package io.murmuration.membership;
 
 import akka.actor.typed.ActorRef;
 import io.murmuration.membership.WatchActor.Command;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Paces the messages of a {@link WatchActor} to that of one other node. They share Artery's queue
@@ -24,7 +23,11 @@ final class WatchOutbox {
 
     private final ActorRef<Command> self;
     private final ActorRef<Command> peer;
-    private final Set<Command> waiting = new LinkedHashSet<>();
+
+    /** With their recipients: a report must not reach a later process at that address. */
+    private final Map<Command, ActorRef<Command>> waiting = new LinkedHashMap<>();
+
+    private final Map<Command, ActorRef<Command>> renewals = new LinkedHashMap<>();
     private int room = WINDOW;
     private long mark = -1;
 
@@ -34,15 +37,22 @@ final class WatchOutbox {
     }
 
     /** Sends a message when there is room. Returns false if an equal one is still waiting. */
-    boolean add(Command message) {
-        boolean isNew = waiting.add(message);
+    boolean add(Command message, ActorRef<Command> to) {
+        boolean isNew = waiting.put(message, to) == null;
         send();
         return isNew;
     }
 
-    /** Takes a message back. Returns whether it was still waiting. */
+    /** Sends a renewal when no other message waits. */
+    void renew(Command message, ActorRef<Command> to) {
+        renewals.put(message, to);
+        send();
+    }
+
+    /** Takes a message back. Returns whether it was still waiting, and was no renewal. */
     boolean remove(Command message) {
-        return waiting.remove(message);
+        renewals.remove(message);
+        return waiting.remove(message) != null;
     }
 
     void confirmed(long number) {
@@ -57,14 +67,15 @@ final class WatchOutbox {
     boolean repeatIfFull() {
         if (room == 0) {
             peer.tell(new WatchActor.Stopped(mark, self));
-            send(TRICKLE);
+            send(waiting, TRICKLE);
         }
         return room == 0;
     }
 
     private void send() {
         if (room > 0) {
-            room -= send(room);
+            room -= send(waiting, room);
+            room -= send(renewals, room);
             if (room == 0) {
                 peer.tell(new WatchActor.Stopped(mark, self));
             }
@@ -72,11 +83,12 @@ final class WatchOutbox {
     }
 
     /** Returns how many it has sent. */
-    private int send(int most) {
+    private static int send(Map<Command, ActorRef<Command>> messages, int most) {
         int sent = 0;
-        for (Iterator<Command> next = waiting.iterator(); sent < most && next.hasNext(); sent++) {
-            peer.tell(next.next());
-            next.remove();
+        for (var all = messages.entrySet().iterator(); sent < most && all.hasNext(); sent++) {
+            Map.Entry<Command, ActorRef<Command>> next = all.next();
+            next.getValue().tell(next.getKey());
+            all.remove();
         }
         return sent;
     }

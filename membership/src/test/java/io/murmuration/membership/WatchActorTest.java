@@ -135,6 +135,19 @@ class WatchActorTest {
     }
 
     @Test
+    void aReportGoesToItsRequesterAndNotToWhoeverHasThatAddress() {
+        MembershipView view = TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE)));
+        published.view(view);
+        // This node then knows the other one by its path, too.
+        actor.tell(new WatchActor.Watch<>(
+                actorOfOther(), kit.<String>createTestProbe().getRef(), "gone"));
+
+        kit.stop(subject);
+
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
+    }
+
+    @Test
     void aWatchThatHasEndedIsWithdrawnWhenItsServerAsks() {
         actor.tell(new WatchActor.Accepted(77, requester.getRef()));
 
@@ -209,6 +222,6 @@ class WatchActorTest {
     }
 
     private ActorRef<Object> actorOfOther() {
-        return ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user/worker");
+        return ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user/worker#1");
     }
 }
