@@ -96,7 +96,7 @@ final class ApplicationGroups {
     private final Set<String> loggedReasons = new TreeSet<>();
 
     /** Whether the node has taken the last state of its groups, and starts none any more. */
-    private volatile boolean ended;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     private final Set<String> collected = new TreeSet<>();
     private boolean isCollecting;
@@ -230,7 +230,7 @@ final class ApplicationGroups {
     }
 
     boolean mayStart() {
-        return !ended && host.takesGroups();
+        return !ended.isDone() && host.takesGroups();
     }
 
     private void retryLater(Replicated<?, ?> replicated, Throwable cause) {
@@ -282,7 +282,7 @@ final class ApplicationGroups {
         Kv kv = kv();
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
-        return found.state(kv, () -> !ended)
+        return found.state(kv, () -> !ended.isDone())
                 .thenComposeAsync(state -> withLog(found.name(), () -> logs.continueFrom(state, cluster, self)), actor)
                 .thenCompose(replica -> found.set(kv, found.parking().takenBy(replica)))
                 .thenApply(taken -> {
@@ -625,7 +625,7 @@ final class ApplicationGroups {
 
     /** Completes, in the actor, once no group is being started. After that, none is any more. */
     CompletionStage<Boolean> end() {
-        ended = true;
+        ended.complete(true);
         return when(busy::isEmpty);
     }
 
@@ -693,7 +693,7 @@ final class ApplicationGroups {
 
     private CompletionStage<State> read(String name, @Nullable AtomicLong room) {
         // A node that ends deletes its logs, but not those that it has set aside.
-        boolean ends = ended;
+        boolean ends = ended.isDone();
         return withLog(name, () -> ends ? logs.readOrSetAside(name) : logs.read(name, room))
                 .handleAsync(
                         (state, failure) -> {
@@ -717,10 +717,11 @@ final class ApplicationGroups {
      * @param relieved the groups that have removed the replica of this node
      */
     void parkAll(Set<String> relieved, Runnable then) {
-        end().thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
+        ended.complete(true);
+        when(() -> busy.stream().allMatch(handover::isGiving))
+                .thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
                         .filter(name -> !relieved.contains(name))
-                        .map(name -> handover.owes(
-                                name, needed(name).thenCompose(state -> using(state, giveUntilDone(state)))))
+                        .map(name -> handover.owes(name, giveLast(name)))
                         .toArray(CompletableFuture<?>[]::new)))
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -736,6 +737,11 @@ final class ApplicationGroups {
     /** Returns whether {@link #parkAll} has taken the states, so that the replicas may stop. */
     boolean givesLastLogs() {
         return isLast;
+    }
+
+    private CompletionStage<Boolean> giveLast(String name) {
+        isLast |= handover.isGiving(name);
+        return handover.giveLast(name, () -> needed(name).thenCompose(state -> using(state, giveUntilDone(state))));
     }
 
     private CompletionStage<Boolean> giveUntilDone(State state) {
@@ -855,6 +861,8 @@ final class ApplicationGroups {
                 parkIfUnused(name, next);
             } else {
                 lastUnused = lastUnused
+                        .thenApply(before -> true)
+                        .applyToEither(ended, first -> true)
                         .thenCombineAsync(isLed(name), (before, isLed) -> isLed, actor)
                         .thenCompose(isLed -> isLed || !mayStart() || wanted.containsKey(name)
                                 ? CompletableFuture.completedStage(State.none(name))
@@ -898,18 +906,9 @@ final class ApplicationGroups {
 
     /** Completes in the actor, with false after a failure. */
     private CompletionStage<Boolean> give(State state) {
-        String name = state.group();
-        if (state.log().replica() == 0) {
-            return CompletableFuture.completedStage(true);
-        }
-        Kv kv = kv();
-        BooleanSupplier isNeeded = isLast ? () -> true : () -> !ended;
-        return inStore(name)
-                .thenCompose(found -> !found.parking().lacks(state.log())
-                        ? CompletableFuture.completedStage(true)
-                        : found.give(kv, state, handover.turns, isNeeded).thenApply(ApplicationGroups::given))
-                .exceptionallyComposeAsync(failure -> offerInstead(state, GroupClient.causeOf(failure)), actor)
-                .thenApplyAsync(isDone -> isDone, actor);
+        return state.log().replica() == 0
+                ? CompletableFuture.completedStage(true)
+                : handover.give(state, cause -> offerInstead(state, cause));
     }
 
     /** The log still ends with this node, so that goes on trying to give it. */
@@ -942,15 +941,6 @@ final class ApplicationGroups {
 
     long nowNanos() {
         return Surroundings.of(context.getSystem()).nowNanos();
-    }
-
-    private static boolean given(ParkedGroup now) {
-        if (now.parking().isParked()) {
-            LOG.info("group parked in the store, until a node runs it: group={}", now.name());
-        } else {
-            LOG.info("the store keeps this log until most voters have given theirs: group={}", now.name());
-        }
-        return true;
     }
 
     private CompletionStage<Boolean> notGiven(String name, Throwable cause) {

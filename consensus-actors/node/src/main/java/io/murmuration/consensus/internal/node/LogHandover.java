@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -16,6 +17,7 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +63,16 @@ final class LogHandover {
         Own(String name, Parking.Log log) {
             this.name = name;
             this.log = log;
+        }
+
+        /** Returns the answer for part 0, for which the log is not read. */
+        byte[] size() {
+            CompletableFuture<State> read = reading;
+            return read == null || !read.isDone() || read.isCompletedExceptionally()
+                    ? new byte[0]
+                    : ByteBuffer.allocate(Long.BYTES)
+                            .putLong(read.join().parts().bytes())
+                            .array();
         }
 
         byte[] part(long number) {
@@ -110,6 +123,11 @@ final class LogHandover {
     /** By the endpoints of the nodes from which logs are being copied. */
     private final Map<String, OfferedLog.Line> lines = new HashMap<>();
 
+    private record Giving(State state, CompletionStage<Boolean> isDone) {}
+
+    /** By the names of the groups: the attempts to give a log that are under way. */
+    private final Map<String, Giving> givings = new HashMap<>();
+
     /** The line to the store. */
     final PartTurns turns;
 
@@ -159,6 +177,45 @@ final class LogHandover {
         return given.thenRunAsync(() -> owed.remove(name), actor).toCompletableFuture();
     }
 
+    /** Gives a log unless the store has it. Completes in the actor, with whether it has it now. */
+    CompletionStage<Boolean> give(State state, Function<Throwable, CompletionStage<Boolean>> failed) {
+        String name = state.group();
+        Kv kv = groups.kv();
+        CompletionStage<Boolean> isDone = groups.inStore(name)
+                .thenCompose(found -> !found.parking().lacks(state.log())
+                        ? CompletableFuture.completedStage(true)
+                        : found.give(kv, state, turns).thenApply(LogHandover::given))
+                .exceptionallyComposeAsync(failure -> failed.apply(GroupClient.causeOf(failure)), actor)
+                .whenCompleteAsync((done, failure) -> givings.remove(name), actor);
+        givings.put(name, new Giving(state, isDone));
+        return isDone;
+    }
+
+    private static boolean given(ParkedGroup now) {
+        if (now.parking().isParked()) {
+            LOG.info("group parked in the store, until a node runs it: group={}", now.name());
+        } else {
+            LOG.info("the store keeps this log until most voters have given theirs: group={}", now.name());
+        }
+        return true;
+    }
+
+    boolean isGiving(String name) {
+        return givings.containsKey(name);
+    }
+
+    /** A node that stops lets an attempt go on, and begins another only if that fails. */
+    CompletionStage<Boolean> giveLast(String name, Supplier<CompletionStage<Boolean>> anew) {
+        Giving begun = givings.get(name);
+        if (begun == null) {
+            return anew.get();
+        }
+        gives(begun.state());
+        return begun.isDone()
+                .handleAsync((isDone, failure) -> failure == null && isDone, actor)
+                .thenCompose(isDone -> isDone ? CompletableFuture.completedStage(true) : anew.get());
+    }
+
     /** Keeps such a log for {@link #offerOwed}, while the store gets it. */
     void gives(State last) {
         unoffered.put(last.group(), last);
@@ -200,7 +257,7 @@ final class LogHandover {
             return new Response.NotLeader(id, 0, "");
         }
         try {
-            return new Response.Done(id, 0, 0, copy.offset() == 0 ? new byte[0] : own.part(copy.offset()));
+            return new Response.Done(id, 0, 0, copy.offset() == 0 ? own.size() : own.part(copy.offset()));
         } catch (CompletionException | UncheckedIOException | IndexOutOfBoundsException | ArithmeticException e) {
             // The parts are freed and read again, however often the other node asks.
             offered.put(ask.group(), new Own(own.name, own.log));
@@ -233,11 +290,13 @@ final class LogHandover {
         long offering = offer.log().replica();
         return host.calls(name)
                 .within(FIRST_ANSWER)
-                .ask((core, deadline, now) ->
-                        core.askAt(offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now))
+                .body(
+                        (core, deadline, now) -> core.askAt(
+                                offer.endpoint(), id -> new Request.CopyState(id, offering, 0), deadline, now),
+                        done -> done.body())
                 .handleAsync(
-                        (isThere, silence) -> silence == null
-                                ? copy(name, offer, isNeeded)
+                        (first, silence) -> silence == null
+                                ? copy(name, offer, first, isNeeded)
                                 : copyFromBackup(name, offer.log(), silence),
                         actor)
                 .thenCompose(replica -> replica)
@@ -278,12 +337,12 @@ final class LogHandover {
     }
 
     /** Returns the replica of the copy. */
-    private CompletionStage<Long> copy(String name, Parking.Offer offer, BooleanSupplier isNeeded) {
+    private CompletionStage<Long> copy(String name, Parking.Offer offer, byte[] first, BooleanSupplier isNeeded) {
         Spool parts = new Spool(logs.directory().folder());
         OfferedLog.Line line = lines.computeIfAbsent(offer.endpoint(), at -> new OfferedLog.Line(at, groups::nowNanos));
         line.copies.add(parts);
         return new OfferedLog(host.calls(name), line, offer.log(), actor, isNeeded)
-                .copyTo(parts, this::heapOfCopies)
+                .copyTo(parts, first, this::heapOfCopies)
                 .whenComplete((all, failure) -> {
                     line.copies.remove(parts);
                     lines.values().removeIf(each -> each.copies.isEmpty());

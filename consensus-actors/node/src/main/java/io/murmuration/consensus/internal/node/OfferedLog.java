@@ -10,13 +10,15 @@ import io.murmuration.consensus.internal.node.GroupLogs.State;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   request   CopyState for the group: the replica of the log, and a part from 1
  *   answer    empty while the log is read, and then   8 term   8 index   8 bytes of all   part
- *             always empty for part 0, which only shows that the node still offers it
+ *             for part 0, which shows that the node still offers it: 8 bytes of all, if known
  * </pre>
  */
 final class OfferedLog {
@@ -44,7 +46,9 @@ final class OfferedLog {
     /** The line from one node, which the copies of its logs share. */
     static final class Line {
 
-        final Set<Spool> copies = new HashSet<>();
+        /** A spool is a list, and equals another one with the same parts. */
+        final Set<Spool> copies = Collections.newSetFromMap(new IdentityHashMap<>());
+
         private final String endpoint;
         private final PartTurns turns;
         private final AtomicLong silences = new AtomicLong();
@@ -55,17 +59,20 @@ final class OfferedLog {
         }
 
         /** If the node does not answer one question, those that wait behind it fail too. */
-        private CompletionStage<byte[]> ask(long logBytes, Supplier<CompletionStage<byte[]>> question) {
+        private CompletionStage<Void> ask(
+                long bytesLeft, Supplier<CompletionStage<byte[]>> question, Consumer<byte[]> then, Executor actor) {
             long before = silences.get();
-            return turns.send(logBytes, () -> {
+            return turns.send(bytesLeft, () -> {
                 if (silences.get() != before) {
                     throw new IllegalStateException("the node at " + endpoint + " does not answer");
                 }
-                return question.get().whenComplete((answer, failure) -> {
-                    if (failure != null && !isRefusal(GroupClient.causeOf(failure))) {
-                        silences.incrementAndGet();
-                    }
-                });
+                return question.get()
+                        .whenComplete((answer, failure) -> {
+                            if (failure != null && !isRefusal(GroupClient.causeOf(failure))) {
+                                silences.incrementAndGet();
+                            }
+                        })
+                        .thenAcceptAsync(then, actor);
             });
         }
 
@@ -84,6 +91,7 @@ final class OfferedLog {
     /** 0 before the first part. A replica that has run may have the same end, and other parts. */
     private long bytes;
 
+    private long announced;
     private int pauses;
     private LongSupplier heapBytes = () -> 0;
 
@@ -110,9 +118,12 @@ final class OfferedLog {
     /**
      * Adds all parts, and completes in the actor.
      *
+     * @param first the answer for part 0. A log of unknown size comes last
      * @param heapBytes what all copies of this node hold in the heap
      */
-    CompletionStage<Spool> copyTo(Spool parts, LongSupplier heapBytes) {
+    CompletionStage<Spool> copyTo(Spool parts, byte[] first, LongSupplier heapBytes) {
+        announced =
+                first.length == Long.BYTES ? Math.max(1, ByteBuffer.wrap(first).getLong()) : Long.MAX_VALUE;
         this.heapBytes = heapBytes;
         watch();
         if (!copied.isDone()) {
@@ -132,9 +143,8 @@ final class OfferedLog {
 
     private void askForNext(Spool parts) {
         int next = parts.size() + 1;
-        // The first part tells the size, so it comes before the later ones of other logs.
         line.ask(
-                        bytes == 0 ? Spool.PART_BYTES : bytes,
+                        bytes == 0 ? announced : bytes - parts.bytes(),
                         () -> copied.isDone()
                                 ? CompletableFuture.completedStage(new byte[0])
                                 : group.body(
@@ -143,8 +153,9 @@ final class OfferedLog {
                                                 id -> new Request.CopyState(id, log.replica(), next),
                                                 deadline,
                                                 now),
-                                        done -> done.body()))
-                .thenAcceptAsync(answer -> take(answer, parts), actor)
+                                        done -> done.body()),
+                        answer -> take(answer, parts),
+                        actor)
                 .exceptionallyAsync(
                         failure -> {
                             copied.completeExceptionally(failure);

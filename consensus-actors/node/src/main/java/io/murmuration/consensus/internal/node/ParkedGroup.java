@@ -69,11 +69,11 @@ record ParkedGroup(String name, long revision, Parking parking) {
                         "#" + Long.toHexString(log.replica()) + "/" + log.term() + "/" + log.index() + "/" + part));
     }
 
-    /** Gives a log, whose content is a {@link GroupImage}. Any thread asks {@code isNeeded}. */
-    CompletionStage<ParkedGroup> give(Kv kv, GroupLogs.State state, PartTurns turns, BooleanSupplier isNeeded) {
+    /** Gives a log, whose content is a {@link GroupImage}. */
+    CompletionStage<ParkedGroup> give(Kv kv, GroupLogs.State state, PartTurns turns) {
         if (revision == 0) {
             // Parts that fill the store can then be deleted without a further key.
-            return set(kv, parking).thenCompose(created -> created.give(kv, state, turns, isNeeded));
+            return set(kv, parking).thenCompose(created -> created.give(kv, state, turns));
         }
         Parking.Log log = state.log();
         Spool content = state.parts();
@@ -82,16 +82,16 @@ record ParkedGroup(String name, long revision, Parking parking) {
         CompletionStage<Long> written = parts > 1 ? room(kv, bytes) : CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
             int number = part;
-            written = written.thenCompose(before -> turns.send(bytes, () -> {
-                goOnIf(parts == 1 || isNeeded.getAsBoolean());
-                return change(
-                        kv, Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false)));
-            }));
+            written = written.thenCompose(before -> turns.send(
+                    bytes - (long) number * Spool.PART_BYTES,
+                    () -> change(
+                            kv,
+                            Stream.of(new Op.Put(partKey(log, number), Bytes.wrap(content.get(number)), 0, false)))));
         }
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
     }
 
-    /** A node that stops must not wait for a long transfer before it saves its logs. */
+    /** A node that stops must not wait for a long download before it saves its logs. */
     private static void goOnIf(boolean isNeeded) {
         if (!isNeeded) {
             throw new IllegalStateException("this node stops");

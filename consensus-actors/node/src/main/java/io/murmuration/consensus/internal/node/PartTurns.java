@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the parts of logs go over one line. A node that stops has little time, so smaller
- * logs go first. No more is under way than the line carries promptly, as an offer waits behind it.
- * Any thread may use it.
+ * Decides when the parts of logs go over one line. A node that stops has little time, so the log
+ * with the least left goes first. No more is under way than the line carries promptly, as an offer
+ * waits behind it. Any thread may use it.
  */
 final class PartTurns {
 
@@ -24,15 +24,15 @@ final class PartTurns {
     /** A part that takes no longer widens the window, and another one halves it. */
     static final Duration PROMPT = Duration.ofMillis(500);
 
-    private record Waiting(long logBytes, CompletableFuture<Long> turn) {
+    private record Waiting(long bytesLeft, CompletableFuture<Long> turn) {
 
         long bytes() {
-            return Math.min(logBytes, Spool.PART_BYTES);
+            return Math.max(1, Math.min(bytesLeft, Spool.PART_BYTES));
         }
     }
 
     private final LongSupplier nanos;
-    private final Queue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::logBytes));
+    private final Queue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::bytesLeft));
     private long window = FIRST_WINDOW;
     private long underWay;
     private int offers;
@@ -41,9 +41,9 @@ final class PartTurns {
         this.nanos = nanos;
     }
 
-    /** Sends a part of a log with {@code logBytes} when it is its turn. */
-    <T> CompletionStage<T> send(long logBytes, Supplier<CompletionStage<T>> sending) {
-        Waiting part = new Waiting(logBytes, new CompletableFuture<>());
+    /** Sends the next part of a log that has so many bytes left, when it is its turn. */
+    <T> CompletionStage<T> send(long bytesLeft, Supplier<CompletionStage<T>> sending) {
+        Waiting part = new Waiting(bytesLeft, new CompletableFuture<>());
         CompletableFuture<T> sent = new CompletableFuture<>();
         var unused = part.turn().thenCompose(began -> sending.get()).whenComplete((result, failure) -> {
             boolean isPrompt =

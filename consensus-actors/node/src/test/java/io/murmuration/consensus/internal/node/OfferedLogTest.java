@@ -52,7 +52,8 @@ class OfferedLogTest {
 
     private CompletionStage<Spool> copyOver(OfferedLog.Line from) {
         Spool parts = new Spool(null);
-        return new OfferedLog(group, from, END, Runnable::run, () -> isNeeded).copyTo(parts, parts::heapBytes);
+        return new OfferedLog(group, from, END, Runnable::run, () -> isNeeded)
+                .copyTo(parts, new byte[0], parts::heapBytes);
     }
 
     private static byte[] part(Parking.Log end, int number) {
@@ -103,6 +104,24 @@ class OfferedLogTest {
 
         assertThat(other).isCompleted();
         assertThat(behind).isNotDone();
+    }
+
+    @Test
+    void aLogThatHasBegunIsCopiedWholeBeforeTheNextOneBegins() {
+        CompletionStage<Spool> next = copyOver(line);
+
+        answer(part(END, 1));
+        answer(part(END, 2));
+
+        assertThat(copy).isCompleted();
+        assertThat(next).isNotDone();
+    }
+
+    @Test
+    void aLineCountsCopiesWithEqualPartsSeparately() {
+        line.copies.addAll(List.of(new Spool(null), new Spool(null)));
+
+        assertThat(line.copies.size()).isEqualTo(2);
     }
 
     @Test
