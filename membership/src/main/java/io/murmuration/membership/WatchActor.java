@@ -1,11 +1,13 @@
 package io.murmuration.membership;
 
+import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -70,8 +72,12 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         INSTANCE
     }
 
-    /** Asks the node of {@code subject} to watch it. */
-    record Request(NodeId from, long number, ActorRef<Object> subject, ActorRef<Command> replyTo)
+    /**
+     * Asks the node of {@code subject} to watch it.
+     *
+     * @param byName whether the reference had no id. Earlier releases ignore it
+     */
+    record Request(NodeId from, long number, ActorRef<Object> subject, ActorRef<Command> replyTo, boolean byName)
             implements Command, WireMessage {}
 
     /**
@@ -254,7 +260,12 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Request requestOf(Watching watch) {
         ActorRef<Object> subject = watch.watch.subject().unsafeUpcast().narrow();
-        return new Request(published.self(), watch.number, subject, getContext().getSelf());
+        return new Request(
+                published.self(),
+                watch.number,
+                subject,
+                getContext().getSelf(),
+                subject.path().uid() == 0);
     }
 
     private WatchOutbox outbox(NodeId node, ActorRef<Command> peer) {
@@ -412,14 +423,22 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                     .getLog()
                     .warn("request ignored, it asks to watch an actor of another node: subject={}", request.subject());
         } else if (serving.size() < MAX_SERVED) {
-            serving.put(served, new Serving(request.subject(), request.replyTo()));
-            use(request.subject(), served);
+            ActorRef<?> subject = request.byName() ? namesake(request.subject()) : request.subject();
+            serving.put(served, new Serving(subject, request.replyTo()));
+            use(subject, served);
             renewLater();
             request.replyTo().tell(new Accepted(request.number(), null));
         } else {
             hasRefused = true;
         }
         return this;
+    }
+
+    /** Akka's cache of references may have given an actor that had this name earlier. */
+    private ActorRef<?> namesake(ActorRef<?> subject) {
+        ExtendedActorSystem system =
+                (ExtendedActorSystem) Adapter.toClassic(getContext().getSystem());
+        return Adapter.toTyped(system.provider().resolveActorRef(subject.path().withUid(0)));
     }
 
     private Behavior<Command> onAccepted(Accepted accepted) {

@@ -41,7 +41,7 @@ class WatchActorTest {
 
     @BeforeEach
     void request() {
-        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef()));
+        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false));
         requester.expectMessage(SOON, new WatchActor.Accepted(1, null));
     }
 
@@ -52,14 +52,14 @@ class WatchActorTest {
 
     @Test
     void aRepeatedRequestIsAcceptedAgainAndWatchedOnce() {
-        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef()));
+        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false));
         requester.expectMessage(SOON, new WatchActor.Accepted(1, null));
 
         kit.stop(subject);
 
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         actor.tell(new WatchActor.Seen(OTHER, 1));
-        actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef()));
+        actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef(), false));
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
     }
 
@@ -68,15 +68,31 @@ class WatchActorTest {
         kit.stop(subject);
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
 
-        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
 
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
         requester.expectMessage(SOON, new WatchActor.Stopped(2, actor));
     }
 
     @Test
+    void aRequestByNameWatchesTheActorThatHasTheNameNow() {
+        ActorRef<Object> earlier = kit.spawn(Behaviors.ignore(), "service");
+        kit.stop(earlier);
+        ActorRef<Object> now = kit.spawn(Behaviors.ignore(), "service");
+
+        actor.tell(new WatchActor.Request(OTHER, 2, earlier, requester.getRef(), true));
+        actor.tell(new WatchActor.Request(OTHER, 3, earlier, requester.getRef(), false));
+
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
+        requester.expectMessage(SOON, new WatchActor.Accepted(3, null));
+        requester.expectMessage(SOON, new WatchActor.Stopped(3, actor));
+        kit.stop(now);
+        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor));
+    }
+
+    @Test
     void aWithdrawnRequestIsNotReported() {
-        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
         actor.tell(new WatchActor.Withdrawn(OTHER, 1));
 
@@ -103,7 +119,7 @@ class WatchActorTest {
         published.view(TestViews.with(OTHER));
         int watches = 5 * WatchOutbox.WINDOW;
         for (int number = 2; number <= watches; number++) {
-            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef()));
+            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef(), false));
         }
         requester.receiveSeveralMessages(watches - 1, SOON);
 
@@ -176,7 +192,7 @@ class WatchActorTest {
         happens(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE)));
         actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
 
-        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
         watcher.expectNoMessage(Duration.ZERO);
 
