@@ -248,7 +248,7 @@ class NoticeOrderTest {
             a.membership.watch(at(a, b, ended), watcher.getRef(), "ended");
             watcher.expectMessage(SOON, "ended");
 
-            // That is what b does when it removes a, which may return.
+            // Node b forgets the watch, as it does when it removes node a.
             ActorRefResolver.get(b.kit.system())
                     .resolveActorRef("/system/" + MembershipNode.WATCH_NAME)
                     .tell(new WatchActor.Withdrawn(a.membership.self(), 1));

@@ -205,15 +205,15 @@ final class LogHandover {
     }
 
     /** A node that stops lets an attempt go on, and begins another only if that fails. */
-    CompletionStage<Boolean> giveLast(String name, Supplier<CompletionStage<Boolean>> anew) {
+    CompletionStage<Boolean> giveLast(String name, Supplier<CompletionStage<Boolean>> start) {
         Giving begun = givings.get(name);
         if (begun == null) {
-            return anew.get();
+            return start.get();
         }
         gives(begun.state());
         return begun.isDone()
                 .handleAsync((isDone, failure) -> failure == null && isDone, actor)
-                .thenCompose(isDone -> isDone ? CompletableFuture.completedStage(true) : anew.get());
+                .thenCompose(isDone -> isDone ? CompletableFuture.completedStage(true) : start.get());
     }
 
     /** Keeps such a log for {@link #offerOwed}, while the store gets it. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartTurns {
 
-    /** What may be under way at first. A larger part goes alone. */
+    /** The window begins with this many bytes. A part that exceeds it is sent alone. */
     static final int FIRST_WINDOW = 64 << 10;
 
     /** A part that takes no longer widens the window, and another one halves it. */
