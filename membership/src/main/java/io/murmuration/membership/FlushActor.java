@@ -35,10 +35,11 @@ final class FlushActor {
      */
     static final int FLUSHES = 4;
 
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
+    /** It does not grow, as a queue that overflows drops most flushes. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /** All waits together then take as long as Artery lets a handshake take. */
-    private static final Duration LAST_PATIENCE = Duration.ofSeconds(32);
+    private static final int MOST_WAITS = 60;
 
     private enum Late {
         INSTANCE
@@ -55,23 +56,22 @@ final class FlushActor {
     }
 
     static Behavior<Object> create(Address peer) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new FlushActor(context, timers, peer).next(FLUSHES, FIRST_PATIENCE)));
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new FlushActor(context, timers, peer).next(FLUSHES, 1)));
     }
 
-    private Behavior<Object> next(int missing, Duration patience) {
+    private Behavior<Object> next(int missing, int waits) {
         context.watch(context.spawnAnonymous(flush(peer), OwnDispatcher.props()));
-        timers.startSingleTimer(Late.INSTANCE, patience);
+        timers.startSingleTimer(Late.INSTANCE, PATIENCE);
         return Behaviors.receive(Object.class)
-                .onSignal(
-                        Terminated.class, one -> missing == 1 ? Behaviors.stopped() : next(missing - 1, FIRST_PATIENCE))
-                .onMessageEquals(Late.INSTANCE, () -> onLate(missing, patience))
+                .onSignal(Terminated.class, one -> missing == 1 ? Behaviors.stopped() : next(missing - 1, 1))
+                .onMessageEquals(Late.INSTANCE, () -> onLate(missing, waits))
                 .build();
     }
 
-    private Behavior<Object> onLate(int missing, Duration patience) {
-        if (patience.compareTo(LAST_PATIENCE) < 0) {
-            return next(missing, patience.multipliedBy(2));
+    private Behavior<Object> onLate(int missing, int waits) {
+        if (waits < MOST_WAITS) {
+            return next(missing, waits + 1);
         }
         context.getLog()
                 .warn(

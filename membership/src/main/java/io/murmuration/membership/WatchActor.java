@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,17 +85,25 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
      * The subject is being watched.
      *
      * @param asker wants a {@link Withdrawn} if the watch has ended. Earlier releases ignore it
+     * @param isNew whether it was not watched before this request. Earlier releases never say so
      */
-    record Accepted(long number, @Nullable ActorRef<Command> asker) implements Command, WireMessage {}
+    record Accepted(long number, @Nullable ActorRef<Command> asker, boolean isNew) implements Command, WireMessage {}
 
     /** The watch has ended. */
     record Withdrawn(NodeId from, long number) implements Command, WireMessage {}
 
-    /** The subject has terminated. */
-    record Stopped(long number, ActorRef<Command> replyTo) implements Command, WireMessage {}
+    /**
+     * The subject has terminated.
+     *
+     * @param more the numbers of further watches of which that is true. Earlier releases ignore it
+     */
+    record Stopped(
+            long number,
+            ActorRef<Command> replyTo,
+            @Nullable List<Long> more) implements Command, WireMessage {}
 
     /** The watching node has received {@link Stopped}. */
-    record Seen(NodeId from, long number) implements Command, WireMessage {}
+    record Seen(NodeId from, long number, @Nullable List<Long> more) implements Command, WireMessage {}
 
     /** The node of {@code requester} has what this node had sent before {@code watches} ended. */
     record Flushed(ActorRef<Command> requester, List<Served> watches) implements Command {}
@@ -109,8 +118,11 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private static final Duration RENEW = Duration.ofSeconds(5);
 
-    /** How many watches of each side are asked about at a time. */
-    private static final int RENEWED = 512;
+    /** How many watches at each other node, and how many served ones, are asked about at a time. */
+    static final int RENEWED = 512;
+
+    /** How many reports a repeated one carries. A queue that overflows takes few messages. */
+    private static final int CARRIED = 1_024;
 
     private record Pair(ActorRef<?> subject, ActorRef<?> watcher) {}
 
@@ -287,16 +299,16 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     private Behavior<Command> onRenew() {
-        for (Watching watch : next(byNumber, RENEWED).values()) {
+        for (Watching watch : next(byNumber, watch -> watch.member, RENEWED).values()) {
             if (watch.accepted && watch.member != null && watch.peer != null) {
                 outbox(watch.member, watch.peer).renew(requestOf(watch), watch.peer);
             }
         }
         MembershipView view = published.view();
-        next(serving, hasRefused ? MAX_SERVED : RENEWED).forEach((served, each) -> {
+        next(serving, any -> null, hasRefused ? MAX_SERVED : RENEWED).forEach((served, each) -> {
             if (each.stage == Stage.WATCHED && isLive(view, served.from())) {
                 outbox(served.from(), each.requester)
-                        .renew(new Accepted(served.number(), getContext().getSelf()), each.requester);
+                        .renew(new Accepted(served.number(), getContext().getSelf(), false), each.requester);
             }
         });
         if (hasRefused) {
@@ -309,10 +321,15 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         return this;
     }
 
-    /** Returns the first entries, and moves them to the end. */
-    private static <K, V> Map<K, V> next(Map<K, V> all, int count) {
+    /** Returns the first entries of each node, and moves them to the end. */
+    private static <K, V> Map<K, V> next(Map<K, V> all, Function<V, @Nullable NodeId> node, int count) {
         Map<K, V> first = new LinkedHashMap<>();
-        all.entrySet().stream().limit(count).forEach(each -> first.put(each.getKey(), each.getValue()));
+        Map<Optional<NodeId>, Integer> counts = new HashMap<>();
+        all.forEach((key, value) -> {
+            if (counts.merge(Optional.ofNullable(node.apply(value)), 1, Integer::sum) <= count) {
+                first.put(key, value);
+            }
+        });
         first.keySet().forEach(all::remove);
         all.putAll(first);
         return first;
@@ -410,14 +427,14 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private void tellStopped(Served served, Serving each) {
         outbox(served.from(), each.requester)
-                .add(new Stopped(served.number(), getContext().getSelf()), each.requester);
+                .add(new Stopped(served.number(), getContext().getSelf(), null), each.requester);
     }
 
     private Behavior<Command> onRequest(Request request) {
         Served served = new Served(request.from(), request.number());
         Serving known = serving.get(served);
         if (known != null) {
-            request.replyTo().tell(new Accepted(request.number(), null));
+            request.replyTo().tell(new Accepted(request.number(), null, false));
         } else if (request.subject().path().address().hasGlobalScope()) {
             getContext()
                     .getLog()
@@ -427,7 +444,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             serving.put(served, new Serving(subject, request.replyTo()));
             use(subject, served);
             renewLater();
-            request.replyTo().tell(new Accepted(request.number(), null));
+            request.replyTo().tell(new Accepted(request.number(), null, true));
         } else {
             hasRefused = true;
         }
@@ -444,6 +461,13 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private Behavior<Command> onAccepted(Accepted accepted) {
         Watching watch = byNumber.get(accepted.number());
         if (watch != null) {
+            if (watch.accepted && accepted.isNew()) {
+                // The other node has given this watch up, and so all others of this node.
+                byNumber.values().stream()
+                        .filter(each -> Objects.equals(each.member, watch.member))
+                        .forEach(each -> each.accepted = false);
+                resendLater();
+            }
             watch.accepted = true;
         } else if (accepted.asker() != null) {
             accepted.asker().tell(new Withdrawn(published.self(), accepted.number()));
@@ -458,13 +482,22 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Behavior<Command> onStopped(Stopped stopped) {
         end(byNumber.get(stopped.number()), true);
-        stopped.replyTo().tell(new Seen(published.self(), stopped.number()));
+        if (stopped.more() != null) {
+            stopped.more().forEach(number -> end(byNumber.get(number), true));
+        }
+        stopped.replyTo().tell(new Seen(published.self(), stopped.number(), stopped.more()));
         return this;
     }
 
     private Behavior<Command> onSeen(Seen seen) {
         forget(new Served(seen.from(), seen.number()));
         WatchOutbox outbox = outboxes.get(seen.from());
+        for (long number : Objects.requireNonNullElse(seen.more(), List.<Long>of())) {
+            forget(new Served(seen.from(), number));
+            if (outbox != null) {
+                outbox.remove(new Stopped(number, getContext().getSelf(), null));
+            }
+        }
         if (outbox != null) {
             outbox.confirmed(seen.number());
         }
@@ -492,11 +525,21 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 request(watch);
             }
         }
+        Map<ActorRef<Command>, List<Long>> unconfirmed = new HashMap<>();
         serving.forEach((served, each) -> {
             if (each.stage == Stage.REPORTED && isLive(view, served.from())) {
                 tellStopped(served, each);
+                unconfirmed
+                        .computeIfAbsent(each.requester, first -> new ArrayList<>())
+                        .add(served.number());
             } else if (each.stage == Stage.REPORTED) {
                 resendLater();
+            }
+        });
+        unconfirmed.forEach((requester, numbers) -> {
+            if (numbers.size() > 1) {
+                List<Long> more = List.copyOf(numbers.subList(1, Math.min(numbers.size(), CARRIED)));
+                requester.tell(new Stopped(numbers.get(0), getContext().getSelf(), more));
             }
         });
         return this;

@@ -66,7 +66,7 @@ final class WatchOutbox {
     /** Repeats the mark if the window is full, and returns whether it is. */
     boolean repeatIfFull() {
         if (room == 0) {
-            peer.tell(new WatchActor.Stopped(mark, self));
+            peer.tell(new WatchActor.Stopped(mark, self, null));
             send(waiting, TRICKLE);
         }
         return room == 0;
@@ -77,7 +77,7 @@ final class WatchOutbox {
             room -= send(waiting, room);
             room -= send(renewals, room);
             if (room == 0) {
-                peer.tell(new WatchActor.Stopped(mark, self));
+                peer.tell(new WatchActor.Stopped(mark, self, null));
             }
         }
     }

@@ -233,7 +233,7 @@ class NoticeOrderTest {
     }
 
     @Test
-    void theNoticeComesIfTheOtherNodeHasGivenTheWatchUp() {
+    void allNoticesComeSoonIfTheOtherNodeHasGivenTheWatchesUp() {
         try (TestNode a = TestNode.start("a", PATIENT + "murmuration.membership.join.grace = 100 ms");
                 TestNode b = TestNode.start("b", PATIENT)) {
             b.joined(a.joined());
@@ -243,18 +243,28 @@ class NoticeOrderTest {
             ActorRef<Job> worker = b.kit.spawn(Behaviors.ignore());
             ActorRef<Job> ended = b.kit.spawn(Behaviors.ignore());
             b.kit.stop(ended);
-            a.membership.watch(at(a, b, worker), watcher.getRef(), "worker");
-            // This notice shows that the watch before it is accepted.
+            // Renewals alone would take a minute for so many.
+            int watches = 12 * WatchActor.RENEWED;
+            for (int each = 0; each < watches; each++) {
+                ActorRef<Object> passesOn = a.kit.spawn(Behaviors.receiveMessage(notice -> {
+                    watcher.getRef().tell(notice);
+                    return Behaviors.same();
+                }));
+                a.membership.watch(at(a, b, worker), passesOn, "worker");
+            }
+            // This notice shows that the watches before it are accepted.
             a.membership.watch(at(a, b, ended), watcher.getRef(), "ended");
             watcher.expectMessage(SOON, "ended");
 
-            // Node b forgets the watch, as it does when it removes node a.
-            ActorRefResolver.get(b.kit.system())
-                    .resolveActorRef("/system/" + MembershipNode.WATCH_NAME)
-                    .tell(new WatchActor.Withdrawn(a.membership.self(), 1));
+            // Node b forgets the watches, as it does when it removes node a.
+            ActorRef<Object> server =
+                    ActorRefResolver.get(b.kit.system()).resolveActorRef("/system/" + MembershipNode.WATCH_NAME);
+            for (int number = 1; number <= watches; number++) {
+                server.tell(new WatchActor.Withdrawn(a.membership.self(), number));
+            }
             b.kit.stop(worker);
 
-            watcher.expectMessage(SOON, "worker");
+            assertThat(watcher.receiveSeveralMessages(watches, SOON)).containsOnly("worker");
         }
     }
 

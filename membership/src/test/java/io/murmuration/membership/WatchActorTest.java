@@ -3,6 +3,7 @@ package io.murmuration.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -42,7 +43,7 @@ class WatchActorTest {
     @BeforeEach
     void request() {
         actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false));
-        requester.expectMessage(SOON, new WatchActor.Accepted(1, null));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, null, true));
     }
 
     @AfterEach
@@ -53,25 +54,25 @@ class WatchActorTest {
     @Test
     void aRepeatedRequestIsAcceptedAgainAndWatchedOnce() {
         actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false));
-        requester.expectMessage(SOON, new WatchActor.Accepted(1, null));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, null, false));
 
         kit.stop(subject);
 
-        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
-        actor.tell(new WatchActor.Seen(OTHER, 1));
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
+        actor.tell(new WatchActor.Seen(OTHER, 1, null));
         actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef(), false));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
     }
 
     @Test
     void aSubjectThatHasAlreadyStoppedIsReportedAtOnce() {
         kit.stop(subject);
-        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
 
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
-        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
     }
 
     @Test
@@ -83,22 +84,22 @@ class WatchActorTest {
         actor.tell(new WatchActor.Request(OTHER, 2, earlier, requester.getRef(), true));
         actor.tell(new WatchActor.Request(OTHER, 3, earlier, requester.getRef(), false));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
-        requester.expectMessage(SOON, new WatchActor.Accepted(3, null));
-        requester.expectMessage(SOON, new WatchActor.Stopped(3, actor));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true));
+        requester.expectMessage(SOON, new WatchActor.Stopped(3, actor, null));
         kit.stop(now);
-        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor));
+        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
     }
 
     @Test
     void aWithdrawnRequestIsNotReported() {
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
         actor.tell(new WatchActor.Withdrawn(OTHER, 1));
 
         kit.stop(subject);
 
-        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor));
+        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
         requester.expectNoMessage(Duration.ZERO);
     }
 
@@ -108,9 +109,9 @@ class WatchActorTest {
 
         kit.stop(subject);
 
-        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
-        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
-        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
         assertThat(subscriptions.receiveMessage(SOON)).isInstanceOf(SubscriptionsActor.Follow.class);
     }
 
@@ -133,7 +134,7 @@ class WatchActorTest {
         Set<Long> reported = new HashSet<>();
         while (reported.size() < watches) {
             if (requester.receiveMessage(SOON) instanceof WatchActor.Stopped report) {
-                actor.tell(new WatchActor.Seen(OTHER, report.number()));
+                actor.tell(new WatchActor.Seen(OTHER, report.number(), null));
                 if (report.number() > 0) {
                     reported.add(report.number());
                 }
@@ -142,12 +143,55 @@ class WatchActorTest {
     }
 
     @Test
+    void oneRepeatedReportCarriesTheOthersWhileTheWindowIsShut() {
+        published.view(TestViews.with(OTHER));
+        int watches = 5 * WatchOutbox.WINDOW;
+        for (int number = 2; number <= watches; number++) {
+            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef(), false));
+        }
+
+        kit.stop(subject);
+
+        WatchActor.Stopped all = (WatchActor.Stopped) last(requester.fishForMessage(
+                SOON,
+                each -> each instanceof WatchActor.Stopped report
+                                && report.more() != null
+                                && report.more().size() == watches - 1
+                        ? FishingOutcomes.complete()
+                        : FishingOutcomes.continueAndIgnore()));
+        actor.tell(new WatchActor.Seen(OTHER, all.number(), all.more()));
+        // The node has forgotten the last of these watches.
+        actor.tell(new WatchActor.Request(OTHER, watches, kit.spawn(Behaviors.ignore()), requester.getRef(), false));
+        requester.fishForMessage(
+                SOON,
+                each -> each.equals(new WatchActor.Accepted(watches, null, true))
+                        ? FishingOutcomes.complete()
+                        : FishingOutcomes.continueAndIgnore());
+    }
+
+    private static <T> T last(List<T> all) {
+        return all.get(all.size() - 1);
+    }
+
+    @Test
+    void eachWatchThatAReportCarriesGetsItsNotice() {
+        published.view(TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE))));
+        List<TestProbe<String>> watchers = List.of(kit.createTestProbe(), kit.createTestProbe());
+        watchers.forEach(each -> actor.tell(new WatchActor.Watch<>(actorOfOther(), each.getRef(), "gone")));
+
+        actor.tell(new WatchActor.Stopped(1, requester.getRef(), List.of(2L)));
+
+        watchers.forEach(each -> each.expectMessage(SOON, "gone"));
+        requester.expectMessage(SOON, new WatchActor.Seen(published.self(), 1, List.of(2L)));
+    }
+
+    @Test
     void aNodeAsksWhetherTheWatchesThatItServesAreStillNeeded() {
         published.view(TestViews.with(OTHER));
 
         actor.tell(WatchActor.Renew.INSTANCE);
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(1, actor));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, actor, false));
     }
 
     @Test
@@ -160,12 +204,12 @@ class WatchActorTest {
 
         kit.stop(subject);
 
-        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
     }
 
     @Test
     void aWatchThatHasEndedIsWithdrawnWhenItsServerAsks() {
-        actor.tell(new WatchActor.Accepted(77, requester.getRef()));
+        actor.tell(new WatchActor.Accepted(77, requester.getRef(), false));
 
         requester.expectMessage(SOON, new WatchActor.Withdrawn(published.self(), 77));
     }
@@ -193,7 +237,7 @@ class WatchActorTest {
         actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
 
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
         watcher.expectNoMessage(Duration.ZERO);
 
         happens(new MembershipEvent.MemberLeft(3, other(MemberState.LEFT)));
@@ -213,7 +257,7 @@ class WatchActorTest {
         happens(new MembershipEvent.MemberLeft(4, other(MemberState.LEFT)));
         actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "second"));
         // The second call has kept the number of the first.
-        actor.tell(new WatchActor.Stopped(1, requester.getRef()));
+        actor.tell(new WatchActor.Stopped(1, requester.getRef(), null));
 
         watcher.expectMessage(SOON, "second");
     }
