@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -41,11 +43,19 @@ final class LocalServer implements AutoCloseable {
         return found.orElseThrow().toString();
     }
 
+    /** The system gives higher ports to any connection, perhaps before the server binds them. */
     static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> taken = new ArrayList<>();
         try {
-            while (taken.size() < count) {
-                taken.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            for (int tries = 1; taken.size() < count; tries++) {
+                int port = 10_000 + ThreadLocalRandom.current().nextInt(10_000);
+                try {
+                    taken.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+                } catch (BindException inUse) {
+                    if (tries > 1_000) {
+                        throw inUse;
+                    }
+                }
             }
             return taken.stream().map(ServerSocket::getLocalPort).toList();
         } finally {

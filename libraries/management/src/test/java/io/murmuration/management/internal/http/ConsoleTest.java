@@ -52,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.NoAlertPresentException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.logging.LogType;
 
@@ -451,9 +452,15 @@ class ConsoleTest extends InBrowser {
     }
 
     /** Presses a button for a change, and agrees. */
-    private static void press(String button) {
-        browser.findElement(By.xpath("//button[.='" + button + "']")).click();
-        browser.switchTo().alert().accept();
+    /** A click goes to a place, from which a new value above the editor may move the button. */
+    private static void press(String text) {
+        WebElement button = browser.findElement(By.xpath("//button[.='" + text + "']"));
+        assertThat(button.isDisplayed() && button.isEnabled()).as(text).isTrue();
+        browser.executeScript("const button = arguments[0]; setTimeout(() => button.click())", button);
+        Awaitility.await("the question")
+                .atMost(PATIENCE)
+                .ignoreException(NoAlertPresentException.class)
+                .untilAsserted(() -> browser.switchTo().alert().accept());
     }
 
     @Test
