@@ -85,6 +85,11 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         return false;
     }
 
+    /** Leaves the offers of their logs at the arbiter. The replicas must have stopped for good. */
+    default void leaveOffers(Runnable then) {
+        then.run();
+    }
+
     /** Returns whether a claim may close them. Otherwise they begin to save their state. */
     default boolean mayClose(ReplicaFacts store) {
         return true;

@@ -506,15 +506,17 @@ public final class NodeLife {
                     Level.ERROR,
                     "groups may end with the files of this node, so start it again: groups=" + stay.logsAside());
         }
-        Runnable close = () -> retire(() -> {
+        Runnable exit = () -> {
             closeArbiter();
             hangUp.run();
             if (outcome == Outcome.OUT) {
                 attempt(files::discard);
             }
             then.run();
-        });
+        };
         boolean isLast = outcome == Outcome.LAST;
+        LocalReplicas needed = outcome == Outcome.OUT || isLast ? null : replicas;
+        Runnable close = () -> retire(needed == null ? exit : () -> needed.leaveOffers(exit));
         if (replicas == null || !replicas.isActive() || outcome == Outcome.OUT || (!isLast && generations == null)) {
             close.run();
             return;

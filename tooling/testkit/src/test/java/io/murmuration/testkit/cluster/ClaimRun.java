@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
@@ -332,6 +333,52 @@ final class ClaimRun extends GroupRun {
         platform.await("the group answers", () -> reads(heir));
         assertThat(acknowledged).isPositive();
         assertThat(took).as("the time to stop").isLessThan(Duration.ofSeconds(27));
+    }
+
+    /** The voters of a group stop where they reach only the arbiter. The store needs no claim. */
+    void stopAwayFromStore() {
+        List<Instance> others = threeVoters();
+        others.addAll(platform.start(2));
+        List<Instance> away = new ArrayList<>(List.of(others.remove(random.nextInt(5))));
+        if (random.nextBoolean()) {
+            away.add(others.remove(3));
+        }
+        away.forEach(this::run);
+        Instance first = away.get(0);
+        platform.await("the group answers", () -> reads(first));
+        platform.pass(Duration.ofSeconds(20));
+        write(first);
+        note("cut off and stop", away);
+        platform.cutOff(away, true);
+        write(first);
+        platform.stop(away);
+        platform.cutOff(away, false);
+        Instance heir = others.get(0);
+        platform.await("the store answers", () -> answer(heir.coordination.kv().put("kept", "1")) != null);
+        if (random.nextBoolean()) {
+            // The offers at the arbiter are outdated now, and these voters only look as if gone.
+            note("restart", away);
+            List<Instance> back = away.stream().map(platform::restart).toList();
+            back.forEach(this::run);
+            platform.await("the group answers again", () -> reads(back.get(0)));
+            write(back.get(0));
+            platform.cutOff(back, true);
+            run(heir);
+            for (int look = 0; look < 6; look++) {
+                reads(heir);
+                platform.pass(Duration.ofSeconds(5));
+            }
+            platform.cutOff(back, false);
+        } else {
+            // More backups follow than are kept.
+            for (int key = 0, keys = 6 * random.nextInt(2); key < keys; key++) {
+                platform.await(heir.coordination.kv().put("kept", "" + key));
+                platform.pass(Duration.ofSeconds(15));
+            }
+            run(heir);
+        }
+        platform.await("the group answers at the heir", () -> reads(heir));
+        assertThat(acknowledged).isPositive();
     }
 
     /** The instance falls silent when one log is copied, and the others wait for their turn. */

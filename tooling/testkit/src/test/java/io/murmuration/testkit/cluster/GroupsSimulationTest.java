@@ -232,6 +232,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void aGroupWhoseVotersStopAwayFromTheStoreContinuesUnlessTheyHaveStartedAgain(long seed) {
+        play(seed, transientInstances(), false, ClaimRun::stopAwayFromStore);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void theTakerOfManyLogsWaitsOnceForAnInstanceThatHasFallenSilent(long seed) {
         String settings = withQuickClaims() + "\nautopilot.voters = 1\nstore.quota = 1 MiB";
         play(seed, settings, false, ClaimRun::fallSilentWhileLogsAreCopied);

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  *   murmuration-NAME.TIME.rREVISION.iINDEX.backup   a backup that a node wrote
  *   murmuration-NAME.TIME.rREVISION.iINDEX.final    its mark, which is empty
  *   murmuration-NAME.ANYTHING.backup                a backup that an operator put there
+ *   murmuration-NAME.TIME.nNODE.cCLUSTER.offers     see {@link OfferFiles}
  *   murmuration-NAME.clusters                       the latest clusters, for nodes of milestone 4
  *   murmuration-NAME.record                         the record, which says which cluster is current
  *   murmuration-NAME.test                           a record that only tests the arbiter

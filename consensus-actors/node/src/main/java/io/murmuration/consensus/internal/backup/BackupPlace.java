@@ -32,6 +32,11 @@ public interface BackupPlace {
         return Optional.empty();
     }
 
+    /** Returns the offers that nodes have left here; null if this is no arbiter. */
+    default @Nullable OfferFiles offers() {
+        return null;
+    }
+
     /** Writes a backup, deletes those that are no longer kept, and returns its file. */
     String save(Backup backup) throws IOException;
 }

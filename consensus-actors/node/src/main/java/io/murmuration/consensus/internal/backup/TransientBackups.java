@@ -726,6 +726,10 @@ public final class TransientBackups {
         arbiter.delete(BackupNames.mark(name));
     }
 
+    public OfferFiles offers() {
+        return new OfferFiles(arbiter, names.prefix(), watched);
+    }
+
     public ClusterList clusters() {
         return new ClusterList(arbiter, names.clusters());
     }

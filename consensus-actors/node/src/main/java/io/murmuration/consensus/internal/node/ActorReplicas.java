@@ -125,6 +125,15 @@ record ActorReplicas(
     }
 
     @Override
+    public void leaveOffers(Runnable then) {
+        if (arbiter == null || hosts.groups.left.own().isEmpty()) {
+            then.run();
+        } else {
+            arbiter.leave(hosts.clusterId(), hosts.replicaId(), hosts.groups.left.own(), then);
+        }
+    }
+
+    @Override
     public boolean isActive() {
         return hosts.isActive();
     }

@@ -76,6 +76,7 @@ final class ApplicationGroups {
     private final Executor actor;
     private final Executor aside;
     final LogHandover handover;
+    final LeftOffers left;
 
     /** The groups that are to run here, started or not. */
     private final Map<String, Replicated<?, ?>> wanted = new TreeMap<>();
@@ -133,6 +134,7 @@ final class ApplicationGroups {
         actor = work -> self.tell(new ReplicaHostCommand.Continue(work));
         aside = context.getSystem().dispatchers().lookup(Aside.WORK);
         handover = new LogHandover(host, this, logs, actor, aside);
+        left = new LeftOffers(host, this, actor, aside);
     }
 
     List<Replicated<?, ?>> wanted() {
@@ -255,7 +257,13 @@ final class ApplicationGroups {
         String name = replicated.name();
         return GroupBootstrap.decide(kv().client(), name, host.replicaId())
                 .thenComposeAsync(
-                        founding -> inStore(name).thenComposeAsync(found -> start(replicated, founding, found), actor),
+                        founding -> withLog(name, () -> logs.replicaOf(name))
+                                .handle((replica, failure) -> replica == null
+                                        ? CompletableFuture.completedStage(
+                                                notOpened(replicated, GroupClient.causeOf(failure)))
+                                        : left.takeBack(name, replica)
+                                                .thenComposeAsync(found -> start(replicated, founding, found), actor))
+                                .thenCompose(runs -> runs),
                         actor);
     }
 
@@ -297,21 +305,24 @@ final class ApplicationGroups {
         ReplicaAddress self = host.self(host.replicaId());
         return withLog(name, () -> open(replicated, founding, parking, cluster, self))
                 .handle((opened, failure) -> {
-                    if (opened == null && host.isRunning() && GroupLogs.isReadError(GroupClient.causeOf(failure))) {
-                        awaitDisk(replicated, GroupClient.causeOf(failure));
-                    } else if (opened == null
-                            && host.isRunning()
-                            && GroupLogs.isStillRead(GroupClient.causeOf(failure))) {
-                        awaitDisk(replicated, new IllegalStateException("an earlier read has not ended"));
-                    } else if (opened == null && host.isRunning()) {
-                        host.news.publish(new CoordinationEvent.Stopped("group '" + name
-                                + "' cannot run on this node: "
-                                + GroupClient.causeOf(failure).getMessage()));
-                    } else if (opened != null) {
-                        onOpened(replicated, founding, opened, parking.term());
+                    if (opened == null) {
+                        return notOpened(replicated, GroupClient.causeOf(failure));
                     }
-                    return opened != null;
+                    onOpened(replicated, founding, opened, parking.term());
+                    return true;
                 });
+    }
+
+    private boolean notOpened(Replicated<?, ?> replicated, Throwable cause) {
+        if (host.isRunning() && GroupLogs.isReadError(cause)) {
+            awaitDisk(replicated, cause);
+        } else if (host.isRunning() && GroupLogs.isStillRead(cause)) {
+            awaitDisk(replicated, new IllegalStateException("an earlier read has not ended"));
+        } else if (host.isRunning()) {
+            host.news.publish(new CoordinationEvent.Stopped(
+                    "group '" + replicated.name() + "' cannot run on this node: " + cause.getMessage()));
+        }
+        return false;
     }
 
     private void awaitDisk(Replicated<?, ?> replicated, Throwable cause) {
@@ -421,6 +432,7 @@ final class ApplicationGroups {
             if (rejoining.remove(each.name) && rejoining.isEmpty()) {
                 host.news.groupWaits("");
             }
+            left.register(each, looks >= 0);
             if (looks >= 0) {
                 ReplicaSet voters = each.configuration.voters();
                 inStore(each.name).thenAcceptAsync(found -> tidy(found, voters), actor);
@@ -464,6 +476,9 @@ final class ApplicationGroups {
         } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && !busy.contains(each.name)) {
             stopAndGive(each, bytes -> {}).thenRun(() -> restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2));
         } else {
+            if (looks % LOOKS_UNTIL_GIVEN == LOOKS_UNTIL_GIVEN - 1) {
+                left.relay(each.name);
+            }
             if (looks % LOOKS_UNTIL_CALLED == LOOKS_UNTIL_CALLED - 1) {
                 host.callForLogs(each);
             }
@@ -639,7 +654,7 @@ final class ApplicationGroups {
         // Nothing says when a backup is done with, so only the last one may keep files.
         AtomicLong room = last ? null : new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
         for (String name : withLogs()) {
-            all = all.thenCombine(state(name, last, room), (states, next) -> {
+            all = all.thenCombine(last ? lastState(name) : state(name, false, room), (states, next) -> {
                 states.add(next);
                 return states;
             });
@@ -707,7 +722,7 @@ final class ApplicationGroups {
 
     /** Stops the replica of a group, and completes in the actor with all that it has. */
     private CompletionStage<State> lastState(String name) {
-        return state(name, true, null).thenApplyAsync(state -> state, actor);
+        return left.note(name, () -> state(name, true, null));
     }
 
     /**
@@ -809,7 +824,7 @@ final class ApplicationGroups {
                                 ? withLog(name, () -> logs.replicaOf(name))
                                         .thenAccept(id -> led.put(name, id))
                                         .thenApply(noted -> true)
-                                : withLog(name, () -> readUnlessDamaged(name))
+                                : withLog(name, () -> logs.readUnlessDamaged(name))
                                         .thenCompose(state -> using(state, give(state, untilNanos))))
                         .handleAsync(
                                 (isDone, failure) -> failure != null
@@ -836,16 +851,6 @@ final class ApplicationGroups {
                                 : String.valueOf(why.getMessage()));
             });
         });
-    }
-
-    /** No repair brings a damaged log back. Any other failure is thrown; on any thread. */
-    private State readUnlessDamaged(String name) {
-        try {
-            return logs.read(name, null);
-        } catch (DamagedLogException damaged) {
-            LOG.error("a log cannot be read: group={}", name, damaged);
-            return State.none(name);
-        }
     }
 
     private void parkIfUnused(String name, Duration delay) {

@@ -9,6 +9,7 @@ import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.internal.backup.FormerGroups;
+import io.murmuration.consensus.internal.backup.OfferFiles;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.life.ArbiterCalls;
@@ -18,6 +19,7 @@ import io.murmuration.consensus.transport.Aside;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -218,6 +220,11 @@ final class ArbiterClient implements ArbiterCalls {
             }
 
             @Override
+            public OfferFiles offers() {
+                return backups.offers();
+            }
+
+            @Override
             public String save(Backup backup) throws IOException {
                 if (!whyNoBackup.isEmpty()) {
                     throw new IOException(whyNoBackup);
@@ -239,6 +246,21 @@ final class ArbiterClient implements ArbiterCalls {
                 error -> {
                     LOG.error("the last backup has failed", error);
                     then.accept(null);
+                });
+    }
+
+    void leave(long cluster, long replica, List<OfferFiles.Left> offers, Runnable then) {
+        node.aside(
+                () -> {
+                    backups.offers().write(cluster, replica, Instant.now(), offers);
+                    return true;
+                },
+                isWritten -> then.run(),
+                error -> {
+                    LOG.error(
+                            "groups may wait for this node, as the arbiter lacks the offers of their logs: reason={}",
+                            error.getMessage());
+                    then.run();
                 });
     }
 

@@ -254,6 +254,16 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
+    /** No repair brings a damaged log back. Any other failure is thrown. */
+    State readUnlessDamaged(String group) {
+        try {
+            return read(group, null);
+        } catch (DamagedLogException damaged) {
+            LOG.error("a log cannot be read: group={}", group, damaged);
+            return State.none(group);
+        }
+    }
+
     static Parking.Log endOf(SegmentedLog log, List<ReplicaSet> voters) {
         long index = log.lastIndex();
         return new Parking.Log(log.recovery().identity().replicaId(), index == 0 ? 0 : log.term(index), index, voters);

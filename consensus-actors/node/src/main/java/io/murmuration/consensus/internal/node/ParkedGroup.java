@@ -20,11 +20,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys in which the store keeps the {@link Parking} of a group, and the parts of its best log.
@@ -67,6 +69,72 @@ record ParkedGroup(String name, long revision, Parking parking) {
         return key(name)
                 .concat(Bytes.of(
                         "#" + Long.toHexString(log.replica()) + "/" + log.term() + "/" + log.index() + "/" + part));
+    }
+
+    private static Bytes voterKeys(String name) {
+        return key(name).concat(Bytes.of("@"));
+    }
+
+    private static Bytes voterKey(String name, long replica) {
+        return voterKeys(name).concat(Bytes.of(Long.toHexString(replica)));
+    }
+
+    /**
+     * Creates the key of a voter for {@link LeftOffers}, unless it exists. Returns its revision.
+     *
+     * @param kept the replicas whose keys stay; null for all
+     */
+    static CompletionStage<Long> addVoterKey(Kv kv, String name, long replica, @Nullable Set<Long> kept) {
+        Bytes own = voterKey(name, replica);
+        return kv.find(Op.Range.of(KeyRange.prefix(voterKeys(name))), ReadMode.LINEARIZABLE)
+                .thenCompose(found -> {
+                    long revision = 0;
+                    List<Op> changes = new ArrayList<>();
+                    for (KeyValue each : found.entries()) {
+                        if (each.key().equals(own)) {
+                            revision = each.modRevision();
+                        } else if (kept != null
+                                && changes.size() < DELETIONS
+                                && kept.stream().noneMatch(id -> each.key().equals(voterKey(name, id)))) {
+                            changes.add(new Op.Delete(KeyRange.single(each.key()), false));
+                        }
+                    }
+                    long before = revision;
+                    if (before == 0) {
+                        changes.add(new Op.Put(own, Bytes.of(""), 0, false));
+                    }
+                    return changes.isEmpty()
+                            ? CompletableFuture.completedStage(before)
+                            : change(kv, List.of(Compare.unchangedSince(own, before)), changes)
+                                    .thenApply(now -> before == 0 ? now : before);
+                });
+    }
+
+    static CompletionStage<Long> deleteVoterKey(Kv kv, String name, long replica) {
+        Bytes own = voterKey(name, replica);
+        return kv.get(own.utf8())
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedStage(0L)
+                        : change(
+                                kv,
+                                List.of(Compare.unchangedSince(own, found.get().modRevision())),
+                                List.of(new Op.Delete(KeyRange.single(own), false))));
+    }
+
+    /** Adds a needed offer if the key of its voter has that revision. Returns whether it has. */
+    CompletionStage<Boolean> offerIfUnchanged(Kv kv, Parking.Offer offer, long ofVoter) {
+        Parking.Log log = offer.log();
+        if (!parking.lacks(log) || parking.isStopped(log.replica())) {
+            return CompletableFuture.completedStage(false);
+        }
+        Bytes voter = voterKey(name, log.replica());
+        List<Compare> guards =
+                List.of(Compare.unchangedSince(key(name), revision), Compare.unchangedSince(voter, ofVoter));
+        Op put = new Op.Put(key(name), Bytes.wrap(parking.with(offer).encode()), 0, false);
+        return kv.get(voter.utf8())
+                .thenCompose(found -> found.isPresent() && found.get().modRevision() == ofVoter
+                        ? change(kv, guards, List.of(put)).thenApply(at -> true)
+                        : CompletableFuture.completedStage(false));
     }
 
     /** Gives a log, whose content is a {@link GroupImage}. */
@@ -156,9 +224,13 @@ record ParkedGroup(String name, long revision, Parking parking) {
         });
     }
 
-    /** Uses no session, which a store that pauses would not open. The guard stops a late copy. */
     private CompletionStage<Long> change(Kv kv, Stream<Op> operations) {
-        Txn txn = Txn.onlyIf(Compare.unchangedSince(key(name), revision), operations.toArray(Op[]::new));
+        return change(kv, List.of(Compare.unchangedSince(key(name), revision)), operations.toList());
+    }
+
+    /** Uses no session, which a store that pauses would not open. The guards stop a late copy. */
+    private static CompletionStage<Long> change(Kv kv, List<Compare> guards, List<Op> operations) {
+        Txn txn = new Txn(guards, operations, List.of());
         return kv.client()
                 .send(
                         () -> StoreCodec.encodePark(txn),
