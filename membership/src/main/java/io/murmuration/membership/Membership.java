@@ -24,6 +24,7 @@ import io.murmuration.membership.member.Tags;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -269,7 +270,7 @@ public final class Membership implements Extension {
      *
      * <p>If the actor has stopped and its node is still a member, the notice comes after the
      * messages that the actor has sent to this node. Those of a connection that breaks can be lost
-     * or come later, as always in Akka.
+     * or come later, as always in Akka. The notice waits a minute for a node that confirms nothing.
      *
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
      * revoked then. Watching the same actor again replaces the notice.
@@ -279,6 +280,8 @@ public final class Membership implements Extension {
      * @throws IllegalArgumentException if one of the two nodes runs on Akka, and the other on Pekko
      */
     public <T> void watch(ActorRef<?> subject, ActorRef<T> watcher, T notice) {
+        Objects.requireNonNull(watcher, "watcher");
+        Objects.requireNonNull(notice, "notice");
         if (subject.path().address().hasGlobalScope()) {
             Variant.mismatch(system, subject.path().toString()).ifPresent(reason -> {
                 throw new IllegalArgumentException(reason);

@@ -4,6 +4,7 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -77,8 +78,15 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
      * Asks the node of {@code subject} to watch it.
      *
      * @param byName whether the reference had no id. Earlier releases ignore it
+     * @param to the process whose end the watching node looks for. Earlier releases ignore it
      */
-    record Request(NodeId from, long number, ActorRef<Object> subject, ActorRef<Command> replyTo, boolean byName)
+    record Request(
+            NodeId from,
+            long number,
+            ActorRef<Object> subject,
+            ActorRef<Command> replyTo,
+            boolean byName,
+            @Nullable NodeId to)
             implements Command, WireMessage {}
 
     /**
@@ -121,7 +129,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     /** How many watches at each other node, and how many served ones, are asked about at a time. */
     static final int RENEWED = 512;
 
-    /** How many reports a repeated one carries. A queue that overflows takes few messages. */
+    /** How many reports pass a full window in one message. A queue that overflows takes few. */
     private static final int CARRIED = 1_024;
 
     private record Pair(ActorRef<?> subject, ActorRef<?> watcher) {}
@@ -137,6 +145,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         final @Nullable ActorRef<Command> peer;
         final long viewVersion;
         boolean accepted;
+        boolean wasAccepted;
 
         /** How many requests have gone into the outbox. */
         long requests;
@@ -171,11 +180,13 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     static Behavior<Command> create(PublishedView published, ActorRef<SubscriptionsActor.Command> subscriptions) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+        Behavior<Command> actor = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<MembershipUpdate> updates = context.messageAdapter(MembershipUpdate.class, Updated::new);
             subscriptions.tell(new SubscriptionsActor.Follow(updates));
             return new WatchActor(context, timers, published);
         }));
+        // One message that fails must not end all watches of the node.
+        return Behaviors.supervise(actor).onFailure(SupervisorStrategy.resume());
     }
 
     private final TimerScheduler<Command> timers;
@@ -208,6 +219,8 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
+                // A node without a name gets its id as it joins. Senders repeat what it needs.
+                .onMessage(Command.class, each -> each instanceof WireMessage && !published.hasSelf(), early -> this)
                 .onMessage(Watch.class, this::onWatch)
                 .onMessage(Unwatch.class, this::onUnwatch)
                 .onMessage(Updated.class, this::onUpdated)
@@ -225,12 +238,10 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Behavior<Command> onWatch(Watch<?> watch) {
         Watching known = watching.get(new Pair(watch.subject(), watch.watcher()));
-        // A reference without an id may mean a later actor of that name now.
-        if (known != null && watch.subject().path().uid() != 0) {
+        if (known != null) {
             known.watch = watch;
             return this;
         }
-        end(known, false);
         akka.actor.Address address = watch.subject().path().address();
         if (!address.hasGlobalScope()) {
             add(new Watching(watch, ++numbers, null, null, 0));
@@ -238,11 +249,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         }
         // The published view can lack a change that this actor has already received.
         MembershipView view = followed != null ? followed : published.view();
-        // A process that has ended can be live in the view, beside a later one at its address.
-        Member member = view.live().stream()
-                .filter(each -> each.endpoint(Attributes.AKKA).equals(Optional.of(address.toString())))
-                .max(Comparator.comparingLong(each -> each.id().uid()))
-                .orElse(null);
+        Member member = memberOf(watch, view);
         if (member == null) {
             watch.fire();
             return this;
@@ -253,6 +260,15 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         request(added);
         renewLater();
         return this;
+    }
+
+    /** A process that has ended can be live in the view, beside a later one at its address. */
+    private static @Nullable Member memberOf(Watch<?> watch, MembershipView view) {
+        Optional<String> address = Optional.of(watch.subject().path().address().toString());
+        return view.live().stream()
+                .filter(each -> each.endpoint(Attributes.AKKA).equals(address))
+                .max(Comparator.comparingLong(each -> each.id().uid()))
+                .orElse(null);
     }
 
     private void add(Watching added) {
@@ -277,7 +293,8 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 watch.number,
                 subject,
                 getContext().getSelf(),
-                subject.path().uid() == 0);
+                subject.path().uid() == 0,
+                watch.member);
     }
 
     private WatchOutbox outbox(NodeId node, ActorRef<Command> peer) {
@@ -431,6 +448,9 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     private Behavior<Command> onRequest(Request request) {
+        if (request.to() != null && !request.to().equals(published.self())) {
+            return this; // The other node asks again once it knows this process.
+        }
         Served served = new Served(request.from(), request.number());
         Serving known = serving.get(served);
         if (known != null) {
@@ -469,6 +489,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 resendLater();
             }
             watch.accepted = true;
+            watch.wasAccepted = true;
         } else if (accepted.asker() != null) {
             accepted.asker().tell(new Withdrawn(published.self(), accepted.number()));
         }
@@ -529,18 +550,18 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         serving.forEach((served, each) -> {
             if (each.stage == Stage.REPORTED && isLive(view, served.from())) {
                 tellStopped(served, each);
-                unconfirmed
-                        .computeIfAbsent(each.requester, first -> new ArrayList<>())
-                        .add(served.number());
+                if (outbox(served.from(), each.requester).isFull()) {
+                    unconfirmed
+                            .computeIfAbsent(each.requester, first -> new ArrayList<>())
+                            .add(served.number());
+                }
             } else if (each.stage == Stage.REPORTED) {
                 resendLater();
             }
         });
         unconfirmed.forEach((requester, numbers) -> {
-            if (numbers.size() > 1) {
-                List<Long> more = List.copyOf(numbers.subList(1, Math.min(numbers.size(), CARRIED)));
-                requester.tell(new Stopped(numbers.get(0), getContext().getSelf(), more));
-            }
+            List<Long> more = List.copyOf(numbers.subList(1, Math.min(numbers.size(), CARRIED)));
+            requester.tell(new Stopped(numbers.get(0), getContext().getSelf(), more));
         });
         return this;
     }
@@ -591,12 +612,18 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     /**
      * Ends the watch if its member is no longer live. Changes up to the version at which the watch
-     * began do not count.
+     * began do not count. A subject that the member has never confirmed may belong to the next
+     * process at that address, which is asked instead.
      */
     private void fireIfOver(Watching watch, NodeId member, long version, @Nullable Member now) {
         boolean live = now != null && now.isLive() && now.id().equals(member);
         if (version > watch.viewVersion && !live) {
-            end(watch, true);
+            Member next = watch.wasAccepted ? null : memberOf(watch.watch, Objects.requireNonNull(followed));
+            boolean hasNext = next != null && next.id().uid() > member.uid();
+            end(watch, !hasNext);
+            if (hasNext) {
+                onWatch(watch.watch);
+            }
         }
     }
 

@@ -63,6 +63,10 @@ final class WatchOutbox {
         }
     }
 
+    boolean isFull() {
+        return room == 0;
+    }
+
     /** Repeats the mark if the window is full, and returns whether it is. */
     boolean repeatIfFull() {
         if (room == 0) {

@@ -42,7 +42,7 @@ class WatchActorTest {
 
     @BeforeEach
     void request() {
-        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false, null));
         requester.expectMessage(SOON, new WatchActor.Accepted(1, null, true));
     }
 
@@ -53,14 +53,14 @@ class WatchActorTest {
 
     @Test
     void aRepeatedRequestIsAcceptedAgainAndWatchedOnce() {
-        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false, null));
         requester.expectMessage(SOON, new WatchActor.Accepted(1, null, false));
 
         kit.stop(subject);
 
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
         actor.tell(new WatchActor.Seen(OTHER, 1, null));
-        actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef(), false, null));
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
     }
 
@@ -69,7 +69,7 @@ class WatchActorTest {
         kit.stop(subject);
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
 
-        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
 
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
         requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
@@ -81,8 +81,8 @@ class WatchActorTest {
         kit.stop(earlier);
         ActorRef<Object> now = kit.spawn(Behaviors.ignore(), "service");
 
-        actor.tell(new WatchActor.Request(OTHER, 2, earlier, requester.getRef(), true));
-        actor.tell(new WatchActor.Request(OTHER, 3, earlier, requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 2, earlier, requester.getRef(), true, null));
+        actor.tell(new WatchActor.Request(OTHER, 3, earlier, requester.getRef(), false, null));
 
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
         requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true));
@@ -93,7 +93,7 @@ class WatchActorTest {
 
     @Test
     void aWithdrawnRequestIsNotReported() {
-        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
         actor.tell(new WatchActor.Withdrawn(OTHER, 1));
 
@@ -120,7 +120,7 @@ class WatchActorTest {
         published.view(TestViews.with(OTHER));
         int watches = 5 * WatchOutbox.WINDOW;
         for (int number = 2; number <= watches; number++) {
-            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef(), false));
+            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef(), false, null));
         }
         requester.receiveSeveralMessages(watches - 1, SOON);
 
@@ -147,7 +147,7 @@ class WatchActorTest {
         published.view(TestViews.with(OTHER));
         int watches = 5 * WatchOutbox.WINDOW;
         for (int number = 2; number <= watches; number++) {
-            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef(), false));
+            actor.tell(new WatchActor.Request(OTHER, number, subject, requester.getRef(), false, null));
         }
 
         kit.stop(subject);
@@ -161,7 +161,8 @@ class WatchActorTest {
                         : FishingOutcomes.continueAndIgnore()));
         actor.tell(new WatchActor.Seen(OTHER, all.number(), all.more()));
         // The node has forgotten the last of these watches.
-        actor.tell(new WatchActor.Request(OTHER, watches, kit.spawn(Behaviors.ignore()), requester.getRef(), false));
+        actor.tell(
+                new WatchActor.Request(OTHER, watches, kit.spawn(Behaviors.ignore()), requester.getRef(), false, null));
         requester.fishForMessage(
                 SOON,
                 each -> each.equals(new WatchActor.Accepted(watches, null, true))
@@ -236,7 +237,7 @@ class WatchActorTest {
         happens(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE)));
         actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
 
-        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false));
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
         requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
         watcher.expectNoMessage(Duration.ZERO);
 
@@ -260,6 +261,78 @@ class WatchActorTest {
         actor.tell(new WatchActor.Stopped(1, requester.getRef(), null));
 
         watcher.expectMessage(SOON, "second");
+    }
+
+    @Test
+    void aWatchByNameThatIsRepeatedGetsTheReportOfTheFirstRequest() {
+        published.view(TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE))));
+        ActorRef<Object> byName = ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user/named");
+        TestProbe<String> watcher = kit.createTestProbe();
+        actor.tell(new WatchActor.Watch<>(byName, watcher.getRef(), "first"));
+        actor.tell(new WatchActor.Watch<>(byName, watcher.getRef(), "second"));
+
+        actor.tell(new WatchActor.Stopped(1, requester.getRef(), null));
+
+        watcher.expectMessage(SOON, "second");
+    }
+
+    @Test
+    void aRequestForAnEarlierProcessAtThisAddressIsIgnored() {
+        NodeId earlier = new NodeId(published.self().name(), published.self().uid() - 1);
+
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, earlier));
+        actor.tell(new WatchActor.Request(OTHER, 3, subject, requester.getRef(), false, published.self()));
+
+        requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true));
+    }
+
+    @Test
+    void aRestartEndsOnlyTheWatchesThatTheFormerProcessHasAccepted() {
+        Member earlier = other(MemberState.ALIVE);
+        Member later = new Member(new NodeId(OTHER.name(), 8), 0, MemberState.ALIVE, earlier.attributes());
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(TestViews.with())));
+        happens(new MembershipEvent.MemberUp(2, earlier));
+        TestProbe<String> ofLater = kit.createTestProbe();
+        TestProbe<String> ofEarlier = kit.createTestProbe();
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), ofLater.getRef(), "gone"));
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), ofEarlier.getRef(), "gone"));
+        actor.tell(new WatchActor.Accepted(2, null, true));
+
+        happens(new MembershipEvent.MemberRestarted(3, OTHER, later));
+
+        ofEarlier.expectMessage(SOON, "gone");
+        ofLater.expectNoMessage(Duration.ZERO);
+        actor.tell(new WatchActor.Stopped(3, requester.getRef(), null));
+        ofLater.expectMessage(SOON, "gone");
+    }
+
+    @Test
+    void aNodeThatHasNoIdYetServesWatchesOnceItHasOne() {
+        PublishedView nameless = new PublishedView(new Identity(
+                MembershipSettings.from(TestNode.config("\"\"", "murmuration.membership.bind.port = 0")),
+                Optional.empty()));
+        assertThat(nameless.hasSelf()).isFalse();
+        ActorRef<WatchActor.Command> early = kit.spawn(WatchActor.create(nameless, subscriptions.getRef()));
+        TestProbe<String> watcher = kit.createTestProbe();
+        early.tell(new WatchActor.Stopped(-1, requester.getRef(), null));
+        // No member has that address, so this notice shows that the report has been handled.
+        early.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
+        watcher.expectMessage(SOON, "gone");
+
+        nameless.self(new NodeId("late", 1));
+        early.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
+
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+    }
+
+    @Test
+    void aMessageThatFailsCostsNoOtherWatch() {
+        // An event before the first view is such a message.
+        happens(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE)));
+
+        kit.stop(subject);
+
+        requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
     }
 
     private void happens(MembershipEvent event) {
