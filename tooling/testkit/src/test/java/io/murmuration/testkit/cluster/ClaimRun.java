@@ -344,14 +344,34 @@ final class ClaimRun extends GroupRun {
             away.add(others.remove(3));
         }
         away.forEach(this::run);
-        Instance first = away.get(0);
-        platform.await("the group answers", () -> reads(first));
-        platform.pass(Duration.ofSeconds(20));
-        write(first);
+        platform.await("the group answers", () -> reads(away.get(0)));
+        boolean isAlone = away.size() == 1;
+        platform.pass(Duration.ofSeconds(isAlone ? 20 * random.nextInt(2) : 20));
+        write(away.get(0));
+        int course = isAlone ? random.nextInt(4) : 0;
+        story.add("course " + course);
+        if (course >= 2) {
+            platform.crash(away);
+            away.set(0, platform.restart(away.get(0)));
+            platform.await(
+                    "it is back", () -> answer(away.get(0).coordination.kv().get("any")) != null);
+            platform.pass(Duration.ofSeconds(2));
+        }
+        if (course == 3) {
+            run(away.get(0));
+            platform.await("the group answers after a crash", () -> reads(away.get(0)));
+        }
+        if (course == 1) {
+            // It has left the store by then, and waits for an heir of its group.
+            var unused = away.get(0).process.leave();
+            platform.pass(Duration.ofSeconds(10));
+        }
         note("cut off and stop", away);
         platform.cutOff(away, true);
-        write(first);
-        platform.stop(away);
+        if (course == 0 || course == 3) {
+            write(away.get(0));
+        }
+        assertThat(platform.stop(away)).as("the time to stop").isLessThan(Duration.ofSeconds(course == 1 ? 19 : 29));
         platform.cutOff(away, false);
         Instance heir = others.get(0);
         platform.await("the store answers", () -> answer(heir.coordination.kv().put("kept", "1")) != null);
@@ -379,6 +399,31 @@ final class ClaimRun extends GroupRun {
         }
         platform.await("the group answers at the heir", () -> reads(heir));
         assertThat(acknowledged).isPositive();
+    }
+
+    /** Each log could cost a search of the whole backup, and take the threads of the lease. */
+    void takeManyFromBackup(Path arbiter) {
+        List<Instance> others = threeVoters();
+        List<Instance> away = List.of(others.remove(random.nextInt(3)));
+        List<Replicated<String, String>> groups =
+                IntStream.range(0, 20).mapToObj(each -> Memo.named("g" + each)).toList();
+        groups.forEach(each -> platform.await(away.get(0).coordination.run(each).apply(each.name())));
+        platform.cutOff(away, true);
+        platform.stop(away);
+        platform.pass(Duration.ofSeconds(20));
+        int before = FillableArbiter.countBackupsRead(arbiter);
+
+        groups.forEach(others.get(0).coordination::run);
+
+        for (Replicated<String, String> each : groups) {
+            platform.await(
+                    each.name() + " answers",
+                    () -> each.name()
+                            .equals(answer(others.get(0).coordination.ask(each).ask("", ReadMode.LINEARIZABLE))));
+        }
+        assertThat(FillableArbiter.countBackupsRead(arbiter) - before)
+                .as("backups that were read")
+                .isBetween(1, groups.size() - 1);
     }
 
     /** The instance falls silent when one log is copied, and the others wait for their turn. */

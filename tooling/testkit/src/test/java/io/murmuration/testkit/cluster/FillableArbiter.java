@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,6 +18,12 @@ public final class FillableArbiter implements ArbiterProvider {
     static final String SCHEME = "fillable://";
 
     private static final Set<Path> FULL = ConcurrentHashMap.newKeySet();
+
+    private static final Map<Path, Integer> READS = new ConcurrentHashMap<>();
+
+    static int countBackupsRead(Path folder) {
+        return READS.getOrDefault(folder, 0);
+    }
 
     static void fill(Path folder) {
         FULL.add(folder);
@@ -39,6 +46,10 @@ public final class FillableArbiter implements ArbiterProvider {
                 Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("put") && FULL.contains(folder)) {
                         throw new IOException("No space left on device");
+                    }
+                    if (method.getName().equals("get")
+                            && String.valueOf(arguments[0]).endsWith(".backup")) {
+                        READS.merge(folder, 1, Integer::sum);
                     }
                     try {
                         return method.invoke(real, arguments);

@@ -238,6 +238,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void manyLogsShareTheSearchOfABackup(long seed) {
+        play(seed, withFillableArbiter(), false, run -> run.takeManyFromBackup(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void theTakerOfManyLogsWaitsOnceForAnInstanceThatHasFallenSilent(long seed) {
         String settings = withQuickClaims() + "\nautopilot.voters = 1\nstore.quota = 1 MiB";
         play(seed, settings, false, ClaimRun::fallSilentWhileLogsAreCopied);

@@ -5,6 +5,7 @@ import io.murmuration.consensus.group.Parking;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,13 @@ public interface BackupPlace {
         return false;
     }
 
-    /** Returns a state that has all of that log. The folder is that of its {@link Spool}. */
-    default Optional<FormerGroups.Copy> find(Wanted log, @Nullable Path folder) throws IOException {
-        return Optional.empty();
+    /**
+     * Returns states that have all of these logs, which are of different groups of one cluster.
+     *
+     * @param folder as for a {@link Spool}
+     */
+    default List<FormerGroups.Copy> find(List<Wanted> logs, @Nullable Path folder) throws IOException {
+        return List.of();
     }
 
     /** Returns the offers that nodes have left here; null if this is no arbiter. */

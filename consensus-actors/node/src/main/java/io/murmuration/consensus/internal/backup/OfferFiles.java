@@ -28,7 +28,7 @@ public final class OfferFiles {
     /**
      * An offer that a node has left.
      *
-     * @param revision of the key that the next start of this replica deletes
+     * @param revision of the key that the next start of this replica changes
      */
     public record Left(String group, long revision, Parking.Offer offer) {}
 

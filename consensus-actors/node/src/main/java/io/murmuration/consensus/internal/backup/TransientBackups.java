@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -427,17 +428,23 @@ public final class TransientBackups {
     }
 
     /** See {@link BackupPlace#find}. A backup that cannot be read keeps no other from being. */
-    public Optional<FormerGroups.Copy> find(BackupPlace.Wanted log, @Nullable Path folder) throws IOException {
+    public List<FormerGroups.Copy> find(List<BackupPlace.Wanted> logs, @Nullable Path folder) throws IOException {
         Set<String> there = watched.await(this::list);
-        log.searched().retainAll(there);
+        logs.forEach(log -> log.searched().retainAll(there));
         List<Entry> all = written(there);
-        all.removeIf(each -> log.searched().contains(each.name()));
         all.sort(order(there).reversed());
-        FormerGroups found = new FormerGroups(List.of(), folder);
+        List<FormerGroups.Copy> found = new ArrayList<>();
         for (Entry each : all) {
+            Map<String, BackupPlace.Wanted> missing = new TreeMap<>();
+            logs.stream()
+                    .filter(log -> !log.searched().contains(each.name()))
+                    .forEach(log -> missing.put(log.group(), log));
+            found.forEach(copy -> missing.remove(copy.name()));
+            FormerGroups copies = new FormerGroups(List.of(), folder);
             try {
-                if (headOf(each.name()).clusterId() == log.cluster()) {
-                    found.offer(() -> stream(each.name()), log.group()::equals);
+                if (!missing.isEmpty()
+                        && headOf(each.name()).clusterId() == logs.get(0).cluster()) {
+                    copies.offer(() -> stream(each.name()), missing::containsKey);
                 }
             } catch (IOException e) {
                 LOG.warn(
@@ -446,15 +453,17 @@ public final class TransientBackups {
                         FileErrors.text(e));
                 continue;
             }
-            // A log with a later entry of the same term has all earlier ones (Log Matching).
-            found.removeIf(
-                    copy -> copy.end().term() != log.end().term() || log.end().isAheadOf(copy.end()));
-            if (!found.all().isEmpty()) {
-                break;
-            }
-            log.searched().add(each.name());
+            copies.removeIf(copy -> {
+                // A log with a later entry of the same term has all earlier ones (Log Matching).
+                Parking.Log end =
+                        Objects.requireNonNull(missing.get(copy.name())).end();
+                return copy.end().term() != end.term() || end.isAheadOf(copy.end());
+            });
+            found.addAll(copies.all());
+            found.forEach(copy -> missing.remove(copy.name()));
+            missing.values().forEach(log -> log.searched().add(each.name()));
         }
-        return found.all().stream().findAny();
+        return found;
     }
 
     /** Returns the time of the backup with the highest revision. */

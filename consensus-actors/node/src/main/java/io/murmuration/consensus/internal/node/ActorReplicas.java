@@ -118,19 +118,15 @@ record ActorReplicas(
         });
     }
 
-    /** A group continues from a backup only if the store has the offer of that log. */
+    /** A group continues from a backup only with the offer of that log. */
     @Override
     public boolean offerSavedGroups() {
-        return saver.hasSavedGroups() && hosts.groups.handover.offerOwed();
+        return saver.hasSavedGroups() && (hosts.groups.handover.offerOwed() || saver.leavesOffers());
     }
 
     @Override
     public void leaveOffers(Runnable then) {
-        if (arbiter == null || hosts.groups.left.own().isEmpty()) {
-            then.run();
-        } else {
-            arbiter.leave(hosts.clusterId(), hosts.replicaId(), hosts.groups.left.own(), then);
-        }
+        hosts.groups.left.write(node, then);
     }
 
     @Override

@@ -400,7 +400,9 @@ final class ApplicationGroups {
             GroupBootstrap.begun(kv().client(), opened.group(), host.replicaId())
                     .whenComplete((done, failure) -> LOG.debug("group bootstrapped: group={}", opened.group()));
         }
-        watch(Objects.requireNonNull(host.hosted(opened.group())), term, 0);
+        HostedReplica started = Objects.requireNonNull(host.hosted(opened.group()));
+        left.started(started);
+        watch(started, term, 0);
     }
 
     /**
@@ -422,6 +424,10 @@ final class ApplicationGroups {
                 new FullVoter(host, this, logs, actor, each).giveWay();
                 return;
             }
+            boolean tidies = looks >= 0 && each.hearsLeader();
+            if (tidies || looks % LOOKS_UNTIL_GIVEN == 0) {
+                left.register(each, tidies);
+            }
             if (!each.hearsLeader()) {
                 host.search(each, actor);
                 inStore(each.name)
@@ -432,8 +438,7 @@ final class ApplicationGroups {
             if (rejoining.remove(each.name) && rejoining.isEmpty()) {
                 host.news.groupWaits("");
             }
-            left.register(each, looks >= 0);
-            if (looks >= 0) {
+            if (tidies) {
                 ReplicaSet voters = each.configuration.voters();
                 inStore(each.name).thenAcceptAsync(found -> tidy(found, voters), actor);
             }
@@ -498,8 +503,7 @@ final class ApplicationGroups {
         if (!busy.add(each.name)) {
             return CompletableFuture.completedStage(false);
         }
-        return stop(each)
-                .thenCompose(stopped -> read(each.name, null))
+        return left.note(each.name, () -> stop(each).thenCompose(stopped -> read(each.name, null)))
                 .thenCompose(state -> {
                     size.accept(state.parts().bytes());
                     return using(state, give(state)).thenApply(isDone -> isDone && state.frozen() != null);
@@ -780,6 +784,7 @@ final class ApplicationGroups {
 
     private void watchUnused(String name, Duration delay) {
         if (unused.add(name)) {
+            left.inherit(name);
             parkIfUnused(name, delay);
         }
     }

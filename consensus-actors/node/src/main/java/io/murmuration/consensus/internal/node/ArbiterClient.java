@@ -215,8 +215,8 @@ final class ArbiterClient implements ArbiterCalls {
             }
 
             @Override
-            public Optional<FormerGroups.Copy> find(Wanted log, @Nullable Path folder) throws IOException {
-                return backups.insisting(() -> false).find(log, folder);
+            public List<FormerGroups.Copy> find(List<Wanted> logs, @Nullable Path folder) throws IOException {
+                return backups.insisting(() -> false).find(logs, folder);
             }
 
             @Override
@@ -246,21 +246,6 @@ final class ArbiterClient implements ArbiterCalls {
                 error -> {
                     LOG.error("the last backup has failed", error);
                     then.accept(null);
-                });
-    }
-
-    void leave(long cluster, long replica, List<OfferFiles.Left> offers, Runnable then) {
-        node.aside(
-                () -> {
-                    backups.offers().write(cluster, replica, Instant.now(), offers);
-                    return true;
-                },
-                isWritten -> then.run(),
-                error -> {
-                    LOG.error(
-                            "groups may wait for this node, as the arbiter lacks the offers of their logs: reason={}",
-                            error.getMessage());
-                    then.run();
                 });
     }
 

@@ -7,9 +7,10 @@ import io.murmuration.consensus.internal.backup.OfferFiles.Left;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.FileErrors;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * It leaves the offer at the arbiter, and a replica that has no leader puts it into the store.
  *
  * <p>The voter may start again with its files, and the offer must not count after that. So each
- * voter has a key in the store, which its next start deletes before it reads the offers there. An
+ * replica has a key in the store, which its next start changes before it reads the offers there. An
  * offer from the arbiter is put only while that key is unchanged. Only the node's actor uses it.
  */
 final class LeftOffers {
@@ -39,11 +41,25 @@ final class LeftOffers {
     private final Executor actor;
     private final Executor aside;
 
-    /** By the names of the groups: the revision of this node's key. */
-    private final Map<String, Long> revisions = new HashMap<>();
+    /** What this node knows of one of its logs. */
+    private static final class Own {
 
-    private final Set<String> registering = new HashSet<>();
-    private final Map<String, Left> own = new TreeMap<>();
+        /** The keys of the group as last seen: their revisions by their replicas. */
+        final Map<Long, Long> keys = new HashMap<>();
+
+        boolean isAsking;
+        long starts;
+
+        /** Null unless the replica has stopped there. */
+        Parking.@Nullable Log end;
+    }
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** By the names of the groups. */
+    private final Map<String, Own> own = new TreeMap<>();
+
+    private List<Left> written = List.of();
 
     /** The groups share a read, so an arbiter that hangs holds one thread. */
     private CompletableFuture<List<Left>> reading = CompletableFuture.completedFuture(List.of());
@@ -59,31 +75,8 @@ final class LeftOffers {
         return host.inArbiter == null ? null : host.inArbiter.offers();
     }
 
-    /**
-     * Creates the key of a voter that has a leader. The leader deletes those of former replicas.
-     *
-     * @param again whether to look although this voter has a key
-     */
-    void register(HostedReplica each, boolean again) {
-        if (files() == null
-                || !each.configuration.isVoter(each.replica)
-                || (revisions.containsKey(each.name) && !again)
-                || !registering.add(each.name)) {
-            return;
-        }
-        Set<Long> kept = each.isReadyLeader() ? new HashSet<>() : null;
-        if (kept != null) {
-            each.addresses.forEach(address -> kept.add(address.replica()));
-        }
-        ParkedGroup.addVoterKey(groups.kv(), each.name, each.replica, kept)
-                .whenCompleteAsync(
-                        (revision, failure) -> {
-                            registering.remove(each.name);
-                            if (revision != null && each.equals(host.hosted(each.name))) {
-                                revisions.put(each.name, revision);
-                            }
-                        },
-                        actor);
+    private Own own(String name) {
+        return own.computeIfAbsent(name, first -> new Own());
     }
 
     /**
@@ -92,33 +85,147 @@ final class LeftOffers {
      * @param replica 0 if this node has no log
      */
     CompletionStage<ParkedGroup> takeBack(String name, long replica) {
-        revisions.remove(name);
-        own.remove(name);
-        return replica == 0
-                ? groups.inStore(name)
-                : ParkedGroup.deleteVoterKey(groups.kv(), name, replica)
-                        .thenComposeAsync(deleted -> groups.inStore(name), actor);
+        if (replica == 0) {
+            return groups.inStore(name);
+        }
+        Kv kv = groups.kv();
+        return ParkedGroup.replicaKeys(kv, name)
+                .thenCompose(keys -> {
+                    Long before = keys.get(replica);
+                    return before == null
+                            ? CompletableFuture.completedStage(true)
+                            : put(kv, name, replica)
+                                    // A full store still takes a deletion.
+                                    .exceptionallyCompose(
+                                            refused -> ParkedGroup.deleteReplicaKeys(kv, name, Map.of(replica, before)))
+                                    .thenApply(changed -> true);
+                })
+                .thenComposeAsync(voided -> groups.inStore(name), actor);
     }
 
-    /** Notes the offer of a log whose replica acknowledges nothing more. Completes in the actor. */
+    private CompletionStage<Long> put(Kv kv, String name, long replica) {
+        return ParkedGroup.putReplicaKey(kv, name, replica)
+                .thenApplyAsync(revision -> own(name).keys.merge(replica, revision, Math::max), actor);
+    }
+
+    void started(HostedReplica each) {
+        own(each.name).starts++;
+        own(each.name).end = null;
+        register(each, true);
+    }
+
+    /**
+     * Creates the key of a running replica. The leader also deletes those of former replicas.
+     *
+     * @param again whether to look although it is known to have one
+     */
+    void register(HostedReplica each, boolean again) {
+        Own log = own(each.name);
+        if (files() == null || log.isAsking || (log.keys.containsKey(each.replica) && !again)) {
+            return;
+        }
+        log.isAsking = true;
+        Kv kv = groups.kv();
+        read(each.name)
+                .thenCompose(keys -> {
+                    Map<Long, Long> former = new HashMap<>(keys);
+                    each.addresses.forEach(address -> former.remove(address.replica()));
+                    if (!keys.containsKey(each.replica)) {
+                        return put(kv, each.name, each.replica);
+                    }
+                    return each.isReadyLeader() && !former.isEmpty() && !former.containsKey(each.replica)
+                            ? ParkedGroup.deleteReplicaKeys(kv, each.name, former)
+                            : CompletableFuture.completedStage(0L);
+                })
+                .whenCompleteAsync((done, triedAgainLater) -> log.isAsking = false, actor);
+    }
+
+    /** Finds the key of a log that an earlier process has run. */
+    void inherit(String name) {
+        if (files() != null && groups.mayStart()) {
+            read(name).whenComplete((keys, failure) -> {
+                if (failure != null) {
+                    actor.execute(() -> groups.after(PAUSE, () -> inherit(name)));
+                }
+            });
+        }
+    }
+
+    /** Completes in the actor. */
+    private CompletionStage<Map<Long, Long>> read(String name) {
+        return ParkedGroup.replicaKeys(groups.kv(), name)
+                .thenApplyAsync(
+                        keys -> {
+                            Map<Long, Long> known = own(name).keys;
+                            known.keySet().retainAll(keys.keySet());
+                            keys.forEach((replica, revision) -> known.merge(replica, revision, Math::max));
+                            return keys;
+                        },
+                        actor);
+    }
+
+    /** Notes the end of a log whose replica acknowledges nothing more. Completes in the actor. */
     CompletionStage<State> note(String name, Supplier<CompletionStage<State>> last) {
-        Long revision = revisions.get(name);
+        Own log = own(name);
+        long starts = log.starts;
         return last.get()
                 .thenApplyAsync(
                         state -> {
-                            Parking.Log log = state.log();
-                            if (revision != null && revision.equals(revisions.get(name)) && log.replica() != 0) {
-                                String endpoint = host.self(log.replica()).endpoint();
-                                own.put(name, new Left(name, revision, new Parking.Offer(endpoint, log)));
+                            if (starts == log.starts
+                                    && state.log().hasVoter(state.log().replica())) {
+                                log.end = state.log();
                             }
                             return state;
                         },
                         actor);
     }
 
-    /** Returns the offers that this node may leave once all its replicas have stopped. */
-    List<Left> own() {
-        return List.copyOf(own.values());
+    /** Returns whether the arbiter has the offers of these groups. */
+    boolean areWritten(Set<String> names) {
+        return written.stream().map(Left::group).collect(Collectors.toSet()).containsAll(names);
+    }
+
+    /**
+     * Leaves the offers at the arbiter. No replica of this node may start any more.
+     *
+     * @param writer outlasts the replicas
+     */
+    void write(CoordinationActor writer, Runnable then) {
+        OfferFiles files = files();
+        List<Left> all = new ArrayList<>();
+        own.forEach((name, log) -> {
+            Parking.Log end = log.end;
+            Long revision = end == null ? null : log.keys.get(end.replica());
+            if (end != null && revision != null) {
+                all.add(new Left(
+                        name,
+                        revision,
+                        new Parking.Offer(host.self(end.replica()).endpoint(), end)));
+            } else if (end != null && files != null && groups.isNews(name + " has no key")) {
+                LOG.warn("a group may wait for this node, which the store has not noted as its voter: group={}", name);
+            }
+        });
+        if (files == null || all.isEmpty() || all.equals(written)) {
+            then.run();
+            return;
+        }
+        long cluster = host.clusterId();
+        long node = host.replicaId();
+        writer.aside(
+                () -> {
+                    files.write(cluster, node, Instant.now(), all);
+                    return all;
+                },
+                done -> {
+                    written = done;
+                    then.run();
+                },
+                error -> {
+                    LOG.error(
+                            "groups may wait for this node, as the arbiter lacks the offers of their logs: reason={}",
+                            error.getMessage());
+                    then.run();
+                });
     }
 
     /** Puts the offers that voters of a group have left into the store. */
@@ -129,19 +236,19 @@ final class LeftOffers {
         }
         long cluster = host.clusterId();
         if (reading.isDone()) {
-            reading = CompletableFuture.supplyAsync(() -> read(files, cluster), aside);
+            reading = CompletableFuture.supplyAsync(() -> readOffers(files, cluster), aside);
         }
         var unused = reading.thenAcceptAsync(
                 all -> {
                     CompletionStage<?> last = CompletableFuture.completedStage(true);
                     for (Left each : all) {
-                        last = each.group().equals(name) ? last.thenComposeAsync(before -> put(each), actor) : last;
+                        last = each.group().equals(name) ? last.thenComposeAsync(before -> relay(each), actor) : last;
                     }
                 },
                 actor);
     }
 
-    private List<Left> read(OfferFiles files, long cluster) {
+    private List<Left> readOffers(OfferFiles files, long cluster) {
         List<String> problems = new ArrayList<>();
         try {
             return files.read(cluster, problems);
@@ -159,7 +266,7 @@ final class LeftOffers {
         }
     }
 
-    private CompletionStage<?> put(Left left) {
+    private CompletionStage<?> relay(Left left) {
         Kv kv = groups.kv();
         return groups.inStore(left.group())
                 .thenCompose(found -> found.offerIfUnchanged(kv, left.offer(), left.revision()))

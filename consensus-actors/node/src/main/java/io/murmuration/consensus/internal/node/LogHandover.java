@@ -8,14 +8,11 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.BackupPlace;
-import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.Spool;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
-import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -106,7 +103,7 @@ final class LogHandover {
     private final ApplicationGroups groups;
     private final GroupLogs logs;
     private final Executor actor;
-    private final Executor aside;
+    private final BackupSearches searches;
 
     /** By the ids of their groups. */
     private final Map<Long, Own> offered = new TreeMap<>();
@@ -136,7 +133,7 @@ final class LogHandover {
         this.groups = groups;
         this.logs = logs;
         this.actor = actor;
-        this.aside = aside;
+        searches = new BackupSearches(logs, actor, aside);
         turns = new PartTurns(groups::nowNanos);
     }
 
@@ -240,6 +237,10 @@ final class LogHandover {
         return owed.isEmpty();
     }
 
+    Set<String> owed() {
+        return owed;
+    }
+
     boolean offers(long group) {
         return !offered.isEmpty() && offered.containsKey(group);
     }
@@ -316,16 +317,10 @@ final class LogHandover {
         BackupPlace.Wanted wanted = sought.computeIfAbsent(name, any -> new HashMap<>())
                 .computeIfAbsent(
                         log, any -> new BackupPlace.Wanted(host.clusterId(), name, log, new ConcurrentSkipListSet<>()));
-        Supplier<FormerGroups.Copy> search = () -> {
-            try {
-                return backups.find(wanted, logs.directory().folder())
-                        .orElseThrow(() -> new IllegalStateException("no backup has it, and its node does not give it: "
-                                + GroupClient.causeOf(silence).getMessage()));
-            } catch (IOException e) {
-                throw new UncheckedIOException(FileErrors.text(e), e);
-            }
-        };
-        return CompletableFuture.supplyAsync(search, aside)
+        return searches.find(backups, wanted)
+                .thenApply(found -> found.orElseThrow(
+                        () -> new IllegalStateException("no backup has it, and its node does not give it: "
+                                + GroupClient.causeOf(silence).getMessage())))
                 .thenComposeAsync(
                         saved -> {
                             LOG.info("copying an offered log from a backup: group={}", name);

@@ -20,13 +20,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys in which the store keeps the {@link Parking} of a group, and the parts of its best log.
@@ -71,68 +71,53 @@ record ParkedGroup(String name, long revision, Parking parking) {
                         "#" + Long.toHexString(log.replica()) + "/" + log.term() + "/" + log.index() + "/" + part));
     }
 
-    private static Bytes voterKeys(String name) {
+    private static Bytes replicaPrefix(String name) {
         return key(name).concat(Bytes.of("@"));
     }
 
-    private static Bytes voterKey(String name, long replica) {
-        return voterKeys(name).concat(Bytes.of(Long.toHexString(replica)));
+    private static Bytes replicaKey(String name, long replica) {
+        return replicaPrefix(name).concat(Bytes.of(Long.toHexString(replica)));
     }
 
-    /**
-     * Creates the key of a voter for {@link LeftOffers}, unless it exists. Returns its revision.
-     *
-     * @param kept the replicas whose keys stay; null for all
-     */
-    static CompletionStage<Long> addVoterKey(Kv kv, String name, long replica, @Nullable Set<Long> kept) {
-        Bytes own = voterKey(name, replica);
-        return kv.find(Op.Range.of(KeyRange.prefix(voterKeys(name))), ReadMode.LINEARIZABLE)
-                .thenCompose(found -> {
-                    long revision = 0;
-                    List<Op> changes = new ArrayList<>();
-                    for (KeyValue each : found.entries()) {
-                        if (each.key().equals(own)) {
-                            revision = each.modRevision();
-                        } else if (kept != null
-                                && changes.size() < DELETIONS
-                                && kept.stream().noneMatch(id -> each.key().equals(voterKey(name, id)))) {
-                            changes.add(new Op.Delete(KeyRange.single(each.key()), false));
-                        }
-                    }
-                    long before = revision;
-                    if (before == 0) {
-                        changes.add(new Op.Put(own, Bytes.of(""), 0, false));
-                    }
-                    return changes.isEmpty()
-                            ? CompletableFuture.completedStage(before)
-                            : change(kv, List.of(Compare.unchangedSince(own, before)), changes)
-                                    .thenApply(now -> before == 0 ? now : before);
-                });
+    /** Returns the revisions of the keys for {@link LeftOffers}, by their replicas. */
+    static CompletionStage<Map<Long, Long>> replicaKeys(Kv kv, String name) {
+        Bytes prefix = replicaPrefix(name);
+        return kv.find(Op.Range.of(KeyRange.prefix(prefix)), ReadMode.LINEARIZABLE)
+                .thenApply(found -> found.entries().stream()
+                        .collect(Collectors.toMap(
+                                each -> Long.parseUnsignedLong(each.key().utf8().substring(prefix.size()), 16),
+                                KeyValue::modRevision)));
     }
 
-    static CompletionStage<Long> deleteVoterKey(Kv kv, String name, long replica) {
-        Bytes own = voterKey(name, replica);
-        return kv.get(own.utf8())
-                .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedStage(0L)
-                        : change(
-                                kv,
-                                List.of(Compare.unchangedSince(own, found.get().modRevision())),
-                                List.of(new Op.Delete(KeyRange.single(own), false))));
+    /** Writes the key of a replica, and returns its new revision. */
+    static CompletionStage<Long> putReplicaKey(Kv kv, String name, long replica) {
+        return change(kv, List.of(), List.of(new Op.Put(replicaKey(name, replica), Bytes.of(""), 0, false)));
     }
 
-    /** Adds a needed offer if the key of its voter has that revision. Returns whether it has. */
-    CompletionStage<Boolean> offerIfUnchanged(Kv kv, Parking.Offer offer, long ofVoter) {
+    /** Deletes the keys that still have these revisions, or else none. */
+    static CompletionStage<Long> deleteReplicaKeys(Kv kv, String name, Map<Long, Long> revisions) {
+        List<Compare> guards = new ArrayList<>();
+        List<Op> deletions = new ArrayList<>();
+        revisions.entrySet().stream().limit(DELETIONS).forEach(each -> {
+            Bytes key = replicaKey(name, each.getKey());
+            guards.add(Compare.unchangedSince(key, each.getValue()));
+            deletions.add(new Op.Delete(KeyRange.single(key), false));
+        });
+        return change(kv, guards, deletions);
+    }
+
+    /** Adds a needed offer if the key of its replica has that revision. Returns whether it has. */
+    CompletionStage<Boolean> offerIfUnchanged(Kv kv, Parking.Offer offer, long ofReplica) {
         Parking.Log log = offer.log();
         if (!parking.lacks(log) || parking.isStopped(log.replica())) {
             return CompletableFuture.completedStage(false);
         }
-        Bytes voter = voterKey(name, log.replica());
+        Bytes own = replicaKey(name, log.replica());
         List<Compare> guards =
-                List.of(Compare.unchangedSince(key(name), revision), Compare.unchangedSince(voter, ofVoter));
+                List.of(Compare.unchangedSince(key(name), revision), Compare.unchangedSince(own, ofReplica));
         Op put = new Op.Put(key(name), Bytes.wrap(parking.with(offer).encode()), 0, false);
-        return kv.get(voter.utf8())
-                .thenCompose(found -> found.isPresent() && found.get().modRevision() == ofVoter
+        return kv.get(own.utf8())
+                .thenCompose(found -> found.isPresent() && found.get().modRevision() == ofReplica
                         ? change(kv, guards, List.of(put)).thenApply(at -> true)
                         : CompletableFuture.completedStage(false));
     }

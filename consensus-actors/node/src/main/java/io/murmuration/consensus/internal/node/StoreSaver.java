@@ -58,6 +58,7 @@ final class StoreSaver {
 
     private boolean owesGroups;
     private boolean hasSavedGroups;
+    private boolean isLeavingOffers;
     private int failures;
 
     StoreSaver(CoordinationActor node, ReplicaHost host, TransientStorage storage) {
@@ -211,6 +212,19 @@ final class StoreSaver {
                     LOG.error("the logs of groups were not saved", error);
                     then.run();
                 });
+    }
+
+    /** Leaves the offers at the arbiter if the store is slow. Returns whether that has all. */
+    boolean leavesOffers() {
+        if (!isLeavingOffers) {
+            isLeavingOffers = true;
+            node.after(GIVING.dividedBy(2), () -> {
+                if (owesGroups && host.isRunning()) {
+                    host.groups.left.write(node, () -> isLeavingOffers = false);
+                }
+            });
+        }
+        return host.groups.left.areWritten(host.groups.handover.owed());
     }
 
     boolean hasSavedGroups() {
