@@ -152,16 +152,26 @@ public record Parking(
     /** Adds a log. Its parts count only if it is ahead of the best one. */
     public Parking with(Log log, int partsOfLog) {
         ReplicaSet more = given.with(log.replica());
-        return log.isAheadOf(best)
+        Parking next = log.isAheadOf(best)
                 ? new Parking(cluster, term, founder, more, log, partsOfLog, offersWithout(log.replica()))
                 : new Parking(cluster, term, founder, more, best, parts, offersWithout(log.replica()));
+        return next.withLesserOffersGiven();
     }
 
     /** Adds the offer of a log that it {@link #lacks}. */
     public Parking with(Offer offer) {
         List<Offer> more = new ArrayList<>(offersWithout(offer.log().replica()));
         more.add(offer);
-        return new Parking(cluster, term, founder, given, best, parts, List.copyOf(more));
+        return new Parking(cluster, term, founder, given, best, parts, List.copyOf(more)).withLesserOffersGiven();
+    }
+
+    /** To give a log that is not ahead of the best one takes no room, and so its offer gives it. */
+    private Parking withLesserOffersGiven() {
+        return offered()
+                .filter(each -> parts > 0 && !each.isAheadOf(best))
+                .findFirst()
+                .map(lesser -> with(lesser, 0))
+                .orElse(this);
     }
 
     /** Lets a replica run again, while the group is not parked. The store keeps its log. */

@@ -48,6 +48,30 @@ class ParkingTest {
     }
 
     @Test
+    void aMajorityThatHasStoppedLetsTheGroupContinueWhoeverGivesOrOffers() {
+        for (int seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            int count = 1 + random.nextInt(5);
+            ReplicaSet voters = ReplicaSet.of(LongStream.rangeClosed(1, count).toArray());
+            List<Log> logs = new ArrayList<>();
+            for (int id = 1; id <= count; id++) {
+                logs.add(log(id, 3, (id <= count / 2 + 1 ? 50 : 47) + random.nextInt(3), voters));
+            }
+            Collections.shuffle(logs, random);
+
+            Parking parking = EMPTY;
+            for (Log each : logs.subList(0, count / 2 + 1)) {
+                parking = random.nextBoolean() ? parking.with(each, 1) : parking.with(new Parking.Offer("node", each));
+            }
+
+            List<Log> winners = parking.isParked()
+                    ? List.of(parking.best())
+                    : parking.electable().stream().map(Parking.Offer::log).toList();
+            assertThat(winners).as("seed " + seed).isNotEmpty().allMatch(each -> each.index() >= 50);
+        }
+    }
+
+    @Test
     void aChangeOfTheVotersNeedsAMajorityOfBothHalves() {
         Parking old = EMPTY.with(log(1, 1, 9, THREE), 1);
         Parking joint = old.with(log(2, 1, 10, ReplicaSet.of(2, 4, 5), THREE), 1);

@@ -401,6 +401,29 @@ final class ClaimRun extends GroupRun {
         assertThat(acknowledged).isPositive();
     }
 
+    /** Two of three voters of a group do so in turn. The third may have a write that they lack. */
+    void stopMostAwayFromStore() {
+        List<Instance> store = threeVoters();
+        List<Instance> away = platform.start(2);
+        Instance stays = store.get(random.nextInt(3));
+        run(stays);
+        write(stays);
+        away.forEach(this::run);
+        platform.pass(Duration.ofSeconds(30));
+        write(stays);
+        platform.cutOff(away, true);
+        if (random.nextBoolean()) {
+            story.add("a write reaches only the leader");
+            answer(stays.coordination.ask(Memo.REPLICATED).apply("" + ++written));
+        }
+        for (Instance each : away) {
+            platform.stop(List.of(each));
+            platform.pass(Duration.ofSeconds(20L * random.nextInt(2)));
+        }
+        platform.await("the group answers", () -> reads(stays));
+        assertThat(acknowledged).isPositive();
+    }
+
     /** Each log could cost a search of the whole backup, and take the threads of the lease. */
     void takeManyFromBackup(Path arbiter) {
         List<Instance> others = threeVoters();

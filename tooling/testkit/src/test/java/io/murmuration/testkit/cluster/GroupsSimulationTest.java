@@ -238,6 +238,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void soDoesOneWhoseRemainingVoterHasTheLongestLog(long seed) {
+        play(seed, transientInstances(), false, ClaimRun::stopMostAwayFromStore);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void manyLogsShareTheSearchOfABackup(long seed) {
         play(seed, withFillableArbiter(), false, run -> run.takeManyFromBackup(folder));
     }

@@ -160,7 +160,8 @@ final class LogHandover {
                                 : CompletableFuture.completedStage(found))
                 .thenApplyAsync(
                         now -> {
-                            if (now.parking().offers().contains(offer)) {
+                            if (now.parking().offers().contains(offer)
+                                    || now.parking().given().contains(log.replica())) {
                                 owed.remove(name);
                             }
                             return now;
