@@ -273,7 +273,8 @@ public final class Membership implements Extension {
      * or come later, as always in Akka. The notice waits a minute for a node that confirms nothing.
      *
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
-     * revoked then. Watching the same actor again replaces the notice.
+     * revoked then. Watching the same reference again replaces the notice. A watch of a path stays
+     * with the actor that had the name at first, so watch a successor when the notice has come.
      *
      * <p>A node serves 65,536 watches of other nodes. Further ones wait for room, and it logs that.
      *

@@ -1,6 +1,5 @@
 package io.murmuration.membership;
 
-import akka.actor.EmptyLocalActorRef;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -95,7 +94,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             implements Command, WireMessage {}
 
     /**
-     * The subject is being watched. A request by name gets this answer only while its actor runs.
+     * The subject is being watched.
      *
      * @param asker wants a {@link Withdrawn} if the watch has ended. Earlier releases ignore it
      * @param isNew whether it was not watched before this request. Earlier releases never say so
@@ -134,9 +133,6 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     /** How many watches at each other node, and how many served ones, are asked about at a time. */
     static final int RENEWED = 512;
 
-    /** The notice of a watch that has ended waits so many renewals for a second one to begin. */
-    static final int MOST_UNANSWERED = 2;
-
     /** How many reports pass a full window in one message. A queue that overflows takes few. */
     private static final int CARRIED = 1_024;
 
@@ -153,18 +149,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         final @Nullable ActorRef<Command> peer;
         final long viewVersion;
         boolean accepted;
-
-        /** Whether {@code member} itself is known to have watched an actor for it. */
-        boolean isConfirmed;
-
-        /** Whether it was asked for again by name, which may have meant a later actor. */
-        boolean isRepeated;
-
-        /** Whether it takes the place of a watch that has ended, perhaps for another actor. */
-        boolean isSecond;
-
-        /** For how many renewals such a watch has not been accepted; negative once it is. */
-        int unanswered;
+        boolean wasAccepted;
 
         /** How many requests have gone into the outbox. */
         long requests;
@@ -259,11 +244,6 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         Watching known = watching.get(new Pair(watch.subject(), watch.watcher()));
         if (known != null) {
             known.watch = watch;
-            if (watch.isByName() && known.peer != null) {
-                known.isRepeated = true;
-                known.accepted = false;
-                request(known);
-            }
             return this;
         }
         akka.actor.Address address = watch.subject().path().address();
@@ -335,11 +315,6 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     private Behavior<Command> onRenew() {
-        for (Watching watch : List.copyOf(byNumber.values())) {
-            if (watch.isSecond && watch.unanswered >= 0 && ++watch.unanswered > MOST_UNANSWERED) {
-                end(watch, true);
-            }
-        }
         for (Watching watch : next(byNumber, watch -> watch.member, RENEWED).values()) {
             if (watch.accepted && watch.member != null && watch.peer != null) {
                 outbox(watch.member, watch.peer).renew(requestOf(watch), watch.peer);
@@ -478,9 +453,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         Served served = new Served(request.from(), request.number());
         Serving known = serving.get(served);
         if (known != null) {
-            if (known.stage == Stage.WATCHED || !request.byName()) {
-                request.replyTo().tell(new Accepted(request.number(), null, false));
-            }
+            request.replyTo().tell(new Accepted(request.number(), null, false));
         } else if (request.subject().path().address().hasGlobalScope()) {
             getContext()
                     .getLog()
@@ -490,9 +463,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             serving.put(served, new Serving(subject, request.replyTo()));
             use(subject, served);
             renewLater();
-            if (!request.byName() || !(Adapter.toClassic(subject) instanceof EmptyLocalActorRef)) {
-                request.replyTo().tell(new Accepted(request.number(), null, true));
-            }
+            request.replyTo().tell(new Accepted(request.number(), null, true));
         } else {
             hasRefused = true;
         }
@@ -517,9 +488,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 resendLater();
             }
             watch.accepted = true;
-            watch.isConfirmed |= accepted.isNew();
-            watch.isRepeated &= accepted.isNew() || accepted.asker() != null;
-            watch.unanswered = -1;
+            watch.wasAccepted = true;
         } else if (accepted.asker() != null) {
             accepted.asker().tell(new Withdrawn(published.self(), accepted.number()));
         }
@@ -532,31 +501,12 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     private Behavior<Command> onStopped(Stopped stopped) {
-        onReported(stopped.number());
+        end(byNumber.get(stopped.number()), true);
         if (stopped.more() != null) {
-            stopped.more().forEach(this::onReported);
+            stopped.more().forEach(number -> end(byNumber.get(number), true));
         }
         stopped.replyTo().tell(new Seen(published.self(), stopped.number(), stopped.more()));
         return this;
-    }
-
-    /** A repetition may have come after that end, so the name is asked for until nobody has it. */
-    private void onReported(long number) {
-        Watching watch = byNumber.get(number);
-        if (watch != null && watch.isRepeated && (watch.isConfirmed || !watch.isSecond)) {
-            watchAgain(watch);
-        } else {
-            end(watch, true);
-        }
-    }
-
-    private void watchAgain(Watching ended) {
-        end(ended, false);
-        onWatch(ended.watch);
-        Watching second = watching.get(new Pair(ended.watch.subject(), ended.watch.watcher()));
-        if (second != null) {
-            second.isSecond = true;
-        }
     }
 
     private Behavior<Command> onSeen(Seen seen) {
@@ -662,15 +612,15 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     /**
      * Ends the watch if its member is no longer live. Changes up to the version at which the watch
      * began do not count. A subject that the member has never confirmed may belong to the next
-     * process at that address, which is asked if there is one.
+     * process at that address, which can tell that by its id.
      */
     private void fireIfOver(Watching watch, NodeId member, long version, @Nullable Member now) {
         boolean live = now != null && now.isLive() && now.id().equals(member);
         if (version > watch.viewVersion && !live) {
-            if (watch.isConfirmed || watch.watch.isByName()) {
-                end(watch, true);
-            } else {
-                watchAgain(watch);
+            boolean isOver = watch.wasAccepted || watch.watch.isByName();
+            end(watch, isOver);
+            if (!isOver) {
+                onWatch(watch.watch);
             }
         }
     }

@@ -264,69 +264,16 @@ class WatchActorTest {
     }
 
     @Test
-    void aWatchByNameThatIsRepeatedFollowsTheNameUntilNobodyHasIt() {
+    void aWatchByNameThatIsRepeatedGetsTheReportOfTheFirstRequest() {
         published.view(TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE))));
+        ActorRef<Object> byName = ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user/named");
         TestProbe<String> watcher = kit.createTestProbe();
-        actor.tell(new WatchActor.Watch<>(nameAtOther(), watcher.getRef(), "0"));
-
-        for (int number = 1; number <= 3; number++) {
-            watcher.expectNoMessage(Duration.ZERO);
-            if (number < 3) {
-                actor.tell(new WatchActor.Accepted(number, null, true));
-            }
-            actor.tell(new WatchActor.Watch<>(nameAtOther(), watcher.getRef(), "" + number));
-            actor.tell(new WatchActor.Stopped(number, requester.getRef(), null));
-            requester.expectMessage(SOON, new WatchActor.Seen(published.self(), number, null));
-        }
-
-        watcher.expectMessage(SOON, "3");
-    }
-
-    @Test
-    void aRequestForANameThatNobodyHasGetsOnlyItsReport() {
-        ActorRef<Object> earlier = kit.spawn(Behaviors.ignore(), "nobody");
-        kit.stop(earlier);
-
-        actor.tell(new WatchActor.Request(OTHER, 2, earlier, requester.getRef(), true, null));
-
-        requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
-    }
-
-    @Test
-    void aWatchByNameThatWasRepeatedWhileItsActorRanEndsWithThatActor() {
-        published.view(TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE))));
-        TestProbe<String> watcher = kit.createTestProbe();
-        actor.tell(new WatchActor.Watch<>(nameAtOther(), watcher.getRef(), "first"));
-        actor.tell(new WatchActor.Accepted(1, null, true));
-        actor.tell(new WatchActor.Watch<>(nameAtOther(), watcher.getRef(), "second"));
-        actor.tell(new WatchActor.Accepted(1, null, false));
+        actor.tell(new WatchActor.Watch<>(byName, watcher.getRef(), "first"));
+        actor.tell(new WatchActor.Watch<>(byName, watcher.getRef(), "second"));
 
         actor.tell(new WatchActor.Stopped(1, requester.getRef(), null));
 
         watcher.expectMessage(SOON, "second");
-    }
-
-    @Test
-    void aRestartEndsAWatchByNameAtOnceAndOthersWhenTheNextProcessStaysSilent() {
-        Member earlier = other(MemberState.ALIVE);
-        Member later = new Member(new NodeId(OTHER.name(), 8), 0, MemberState.ALIVE, earlier.attributes());
-        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(TestViews.with())));
-        happens(new MembershipEvent.MemberUp(2, earlier));
-        TestProbe<String> watcher = kit.createTestProbe();
-        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "by id"));
-        actor.tell(new WatchActor.Watch<>(nameAtOther(), watcher.getRef(), "by name"));
-
-        happens(new MembershipEvent.MemberRestarted(3, OTHER, later));
-        for (int renewal = 0; renewal <= WatchActor.MOST_UNANSWERED; renewal++) {
-            actor.tell(WatchActor.Renew.INSTANCE);
-        }
-
-        watcher.expectMessage(SOON, "by name");
-        watcher.expectMessage(SOON, "by id");
-    }
-
-    private ActorRef<Object> nameAtOther() {
-        return ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user/named");
     }
 
     @Test
@@ -357,6 +304,38 @@ class WatchActorTest {
         ofLater.expectNoMessage(Duration.ZERO);
         actor.tell(new WatchActor.Stopped(3, requester.getRef(), null));
         ofLater.expectMessage(SOON, "gone");
+    }
+
+    @Test
+    void aRestartEndsAWatchByNameThatNoProcessHasAccepted() {
+        Member earlier = other(MemberState.ALIVE);
+        Member later = new Member(new NodeId(OTHER.name(), 8), 0, MemberState.ALIVE, earlier.attributes());
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(TestViews.with())));
+        happens(new MembershipEvent.MemberUp(2, earlier));
+        TestProbe<String> watcher = kit.createTestProbe();
+        ActorRef<Object> guardian = ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user");
+        actor.tell(new WatchActor.Watch<>(guardian, watcher.getRef(), "gone"));
+
+        happens(new MembershipEvent.MemberRestarted(3, OTHER, later));
+
+        watcher.expectMessage(SOON, "gone");
+    }
+
+    @Test
+    void aWatchMovesToASuccessorWhoseClockIsBehind() {
+        Member earlier = other(MemberState.ALIVE);
+        Member later = new Member(new NodeId("renamed", 6), 0, MemberState.ALIVE, earlier.attributes());
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(TestViews.with())));
+        happens(new MembershipEvent.MemberUp(2, earlier));
+        happens(new MembershipEvent.MemberUp(3, later));
+        TestProbe<String> watcher = kit.createTestProbe();
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "first"));
+
+        happens(new MembershipEvent.MemberLeft(4, other(MemberState.LEFT)));
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "second"));
+        actor.tell(new WatchActor.Stopped(2, requester.getRef(), null));
+
+        watcher.expectMessage(SOON, "second");
     }
 
     @Test
