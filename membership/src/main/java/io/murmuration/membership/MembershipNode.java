@@ -71,6 +71,7 @@ record MembershipNode(
                     new SubscriptionsActor.Listen(new ListenerActor.Gate(listener, Runnable::run), true));
             listen.accept(new RestartedPeers(system));
             Quarantines.watch(system, listen);
+            StuckRemoting.abandonOnShutdown(system);
         }
         leaveOnShutdown(system, settings, membership.narrow());
         return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);

@@ -2,9 +2,7 @@ package io.murmuration.consensus;
 
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.PoisonPill;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -37,10 +35,8 @@ final class OwnSystem {
             }
             """.replace("%s", OwnScheduler.class.getName());
 
-    private static final Duration REMOTING_PATIENCE = Duration.ofSeconds(10);
-
-    /** An actor that has not ended so long after that is stuck. */
-    private static final Duration ACTORS_PATIENCE = Duration.ofSeconds(15);
+    /** An actor that has not ended so long after the last phase of the shutdown is stuck. */
+    private static final Duration ACTORS_PATIENCE = Duration.ofSeconds(25);
 
     private static final String EXTENSIONS = "akka.library-extensions";
     private static final String TYPED_EXTENSIONS = "akka.actor.typed.library-extensions";
@@ -136,14 +132,12 @@ final class OwnSystem {
     static void terminate(ActorSystem<?> system) {
         CompletableFuture<Done> overdue = new CompletableFuture<>();
         CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "murmuration-end-remoting", () -> {
+                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "murmuration-overdue", () -> {
                     system.scheduler()
                             .scheduleOnce(
-                                    REMOTING_PATIENCE.plus(ACTORS_PATIENCE),
+                                    ACTORS_PATIENCE,
                                     () -> overdue.complete(Done.getInstance()),
                                     OwnDispatcher.of(system));
-                    system.scheduler()
-                            .scheduleOnce(REMOTING_PATIENCE, () -> abandonRemoting(system), OwnDispatcher.of(system));
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         system.terminate();
@@ -154,15 +148,5 @@ final class OwnSystem {
                 system.log().warn("this node has stopped, but its actor system waits for an actor that is busy");
             }
         }
-    }
-
-    /**
-     * Artery can wait for ever for a connection with TLS whose other end stays. Without the actor
-     * that waits for Artery, Akka goes on to stop the rest, which closes the sockets.
-     */
-    private static void abandonRemoting(ActorSystem<?> system) {
-        Adapter.toClassic(system)
-                .actorSelection("/system/remoting-terminator")
-                .tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
     }
 }
