@@ -60,6 +60,14 @@ public record Parking(
             return term != other.term ? term > other.term : index > other.index;
         }
 
+        /** An equal log has fewer sets of voters if it knows that a change of them is committed. */
+        private Log knowing(Log other) {
+            boolean isEqual = term == other.term && index == other.index;
+            return isEqual && !other.voters.isEmpty() && voters.containsAll(other.voters)
+                    ? new Log(replica, term, index, other.voters)
+                    : this;
+        }
+
         public boolean hasVoter(long id) {
             return voters.stream().anyMatch(each -> each.contains(id));
         }
@@ -154,7 +162,7 @@ public record Parking(
         ReplicaSet more = given.with(log.replica());
         Parking next = log.isAheadOf(best)
                 ? new Parking(cluster, term, founder, more, log, partsOfLog, offersWithout(log.replica()))
-                : new Parking(cluster, term, founder, more, best, parts, offersWithout(log.replica()));
+                : new Parking(cluster, term, founder, more, best.knowing(log), parts, offersWithout(log.replica()));
         return next.withLesserOffersGiven();
     }
 

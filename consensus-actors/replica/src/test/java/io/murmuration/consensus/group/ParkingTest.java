@@ -83,6 +83,18 @@ class ParkingTest {
     }
 
     @Test
+    void aChangeThatOneOfTwoEqualLogsKnowsAsCommittedIsOver() {
+        Parking unsure = EMPTY.with(log(2, 1, 9, THREE, ReplicaSet.of(1, 2)), 1);
+        Log sure = log(3, 1, 9, THREE);
+
+        assertThat(unsure.with(sure, 0).isParked()).isTrue();
+        assertThat(unsure.with(new Parking.Offer("node:13", sure)).isParked()).isTrue();
+        assertThat(unsure.with(log(3, 1, 8, THREE), 0).isParked())
+                .as("a shorter log")
+                .isFalse();
+    }
+
+    @Test
     void aLogThatWasTakenBackDoesNotCount() {
         Parking back = EMPTY.with(log(1, 1, 9, THREE), 1).without(1);
 
