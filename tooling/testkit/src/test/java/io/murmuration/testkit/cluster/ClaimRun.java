@@ -373,7 +373,10 @@ final class ClaimRun extends GroupRun {
         }
         assertThat(platform.stop(away)).as("the time to stop").isLessThan(Duration.ofSeconds(course == 1 ? 19 : 29));
         platform.cutOff(away, false);
-        Instance heir = others.get(0);
+        continueAt(others.get(0), away);
+    }
+
+    private void continueAt(Instance heir, List<Instance> away) {
         platform.await("the store answers", () -> answer(heir.coordination.kv().put("kept", "1")) != null);
         if (random.nextBoolean()) {
             // The offers at the arbiter are outdated now, and these voters only look as if gone.
