@@ -41,7 +41,7 @@ final class LeftOffers {
     private final Executor actor;
     private final Executor aside;
 
-    /** What this node knows of one of its logs. */
+    /** The keys and the last end of the log of one group on this node. */
     private static final class Own {
 
         /** The keys of the group as last seen: their revisions by their replicas. */
