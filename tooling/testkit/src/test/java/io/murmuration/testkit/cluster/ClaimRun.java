@@ -336,7 +336,7 @@ final class ClaimRun extends GroupRun {
     }
 
     /** The voters of a group stop where they reach only the arbiter. The store needs no claim. */
-    void stopAwayFromStore() {
+    void stopAwayFromStore(Path arbiter) {
         List<Instance> others = threeVoters();
         others.addAll(platform.start(2));
         List<Instance> away = new ArrayList<>(List.of(others.remove(random.nextInt(5))));
@@ -373,10 +373,36 @@ final class ClaimRun extends GroupRun {
         }
         assertThat(platform.stop(away)).as("the time to stop").isLessThan(Duration.ofSeconds(course == 1 ? 19 : 29));
         platform.cutOff(away, false);
-        continueAt(others.get(0), away);
+        continueAt(others.get(0), away, arbiter);
     }
 
-    private void continueAt(Instance heir, List<Instance> away) {
+    /** The only voter loses the store as its replica begins, and may then crash and restart. */
+    void stopHavingBarelyMetStore(Path arbiter) {
+        List<Instance> others = threeVoters();
+        others.addAll(platform.start(2));
+        List<Instance> away = new ArrayList<>(List.of(others.remove(random.nextInt(5))));
+        run(away.get(0));
+        String replica = "group-" + Memo.REPLICATED.name();
+        platform.awaitExactly(() -> away.get(0).process.system().printTree().contains(replica));
+        platform.cutOff(away, true);
+        platform.await("the group answers", () -> reads(away.get(0)));
+        write(away.get(0));
+        if (random.nextBoolean()) {
+            note("crash and restart", away);
+            platform.crash(away);
+            away.set(0, platform.restart(away.get(0)));
+            platform.cutOff(away, true);
+            if (random.nextBoolean()) {
+                run(away.get(0));
+            }
+            platform.pass(Duration.ofSeconds(3));
+        }
+        platform.stop(away);
+        platform.cutOff(away, false);
+        continueAt(others.get(0), away, arbiter);
+    }
+
+    private void continueAt(Instance heir, List<Instance> away, Path arbiter) {
         platform.await("the store answers", () -> answer(heir.coordination.kv().put("kept", "1")) != null);
         if (random.nextBoolean()) {
             // The offers at the arbiter are outdated now, and these voters only look as if gone.
@@ -402,6 +428,8 @@ final class ClaimRun extends GroupRun {
         }
         platform.await("the group answers at the heir", () -> reads(heir));
         assertThat(acknowledged).isPositive();
+        platform.pass(Duration.ofSeconds(70));
+        assertThat(arbiter).as("offers that no longer count").isDirectoryNotContaining("glob:**.offers");
     }
 
     /** Two of three voters of a group do so in turn. The third may have a write that they lack. */

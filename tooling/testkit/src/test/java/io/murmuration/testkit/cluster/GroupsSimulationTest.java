@@ -233,7 +233,13 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aGroupWhoseVotersStopAwayFromTheStoreContinuesUnlessTheyHaveStartedAgain(long seed) {
-        play(seed, transientInstances(), false, ClaimRun::stopAwayFromStore);
+        play(seed, transientInstances(), false, run -> run.stopAwayFromStore(folder));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void soDoesOneWhoseVoterHasBarelyMetTheStore(long seed) {
+        play(seed, transientInstances(), false, run -> run.stopHavingBarelyMetStore(folder));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -13,6 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -32,8 +36,8 @@ public final class OfferFiles {
      */
     public record Left(String group, long revision, Parking.Offer offer) {}
 
-    /** An offer is needed until another node runs its group, which nothing here shows. */
-    static final int KEPT = 64;
+    /** A cluster reads only its own files, but a node cannot be sure that the others have ended. */
+    static final int KEPT_OF_OTHERS = 64;
 
     private static final String ENDING = ".offers";
     private static final int MOST_BYTES = 16 << 20;
@@ -48,7 +52,7 @@ public final class OfferFiles {
         this.watched = watched;
     }
 
-    /** Stores the offers of one node, and deletes the oldest files. */
+    /** Stores the offers of one node, in the place of its files that have no others. */
     public void write(long cluster, long node, Instant now, List<Left> offers) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
@@ -60,29 +64,54 @@ public final class OfferFiles {
             out.write(offer);
         }
         out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
-        String name = prefix + BackupFolder.TIME.format(now) + ".n" + Long.toHexString(node) + endingOf(cluster);
+        String ofNode = ".n" + Long.toHexString(node) + endingOf(cluster);
+        String name = prefix + BackupFolder.TIME.format(now) + ofNode;
         watched.await(() -> {
-            List<String> older = list(ENDING);
             arbiter.put(name, bytes::writeTo);
-            for (String each : older.subList(0, Math.max(0, older.size() + 1 - KEPT))) {
-                arbiter.delete(each);
+            return true;
+        });
+        try {
+            List<String> others = new ArrayList<>();
+            for (String each : watched.await(() -> list(ENDING))) {
+                if (!each.endsWith(endingOf(cluster))) {
+                    others.add(each);
+                } else if (each.endsWith(ofNode) && !each.equals(name) && hasOnly(each, offers)) {
+                    delete(each);
+                }
             }
+            for (String each : others.subList(0, Math.max(0, others.size() - KEPT_OF_OTHERS))) {
+                delete(each);
+            }
+        } catch (IOException leftToTheNextWriter) {
+            // The offers are stored.
+        }
+    }
+
+    private boolean hasOnly(String name, List<Left> offers) throws IOException {
+        Set<Long> revisions = offers.stream().map(Left::revision).collect(Collectors.toSet());
+        return watched.await(() -> read(name)).stream().allMatch(each -> revisions.contains(each.revision()));
+    }
+
+    /** Deletes a file that {@link #read(long, List)} has named. */
+    public boolean delete(String name) throws IOException {
+        return watched.await(() -> {
+            arbiter.delete(name);
             return true;
         });
     }
 
     /**
-     * Returns the offers of a cluster.
+     * Returns the offers of a cluster, by the names of their files.
      *
      * @param problems gets a line for each file that cannot be read
      */
-    public List<Left> read(long cluster, List<String> problems) throws IOException {
-        List<Left> all = new ArrayList<>();
+    public Map<String, List<Left>> read(long cluster, List<String> problems) throws IOException {
+        Map<String, List<Left>> all = new TreeMap<>();
         for (String name : watched.await(() -> list(endingOf(cluster)))) {
             try {
-                all.addAll(watched.await(() -> read(name)));
+                all.put(name, watched.await(() -> read(name)));
             } catch (NoSuchFileException deletedMeanwhile) {
-                // Later files have taken its place.
+                // Its offers no longer count, or a later file has them.
             } catch (IOException e) {
                 problems.add(arbiter.locate(name) + " cannot be read: " + e.getMessage());
             }

@@ -134,7 +134,7 @@ final class ApplicationGroups {
         actor = work -> self.tell(new ReplicaHostCommand.Continue(work));
         aside = context.getSystem().dispatchers().lookup(Aside.WORK);
         handover = new LogHandover(host, this, logs, actor, aside);
-        left = new LeftOffers(host, this, actor, aside);
+        left = new LeftOffers(host, this, logs.directory(), actor, aside);
     }
 
     List<Replicated<?, ?>> wanted() {
@@ -206,7 +206,7 @@ final class ApplicationGroups {
 
     /**
      * Starts an empty replica of a group that others run, and returns whether that was the case.
-     * This writes nothing, so a transient node can take the group over while the store pauses.
+     * This needs no session, so a transient node can take the group over while the store pauses.
      */
     private CompletionStage<Boolean> join(Replicated<?, ?> replicated) {
         String name = replicated.name();
@@ -222,7 +222,7 @@ final class ApplicationGroups {
     }
 
     private CompletionStage<Boolean> joinUnlessParked(Replicated<?, ?> replicated) {
-        return inStore(replicated.name())
+        return left.takeBack(replicated.name(), 0)
                 .thenComposeAsync(
                         found -> found.parking().isParked()
                                 ? CompletableFuture.completedStage(false)
@@ -293,6 +293,8 @@ final class ApplicationGroups {
         return found.state(kv, () -> !ended.isDone())
                 .thenComposeAsync(state -> withLog(found.name(), () -> logs.continueFrom(state, cluster, self)), actor)
                 .thenCompose(replica -> found.set(kv, found.parking().takenBy(replica)))
+                .thenComposeAsync(
+                        taken -> left.takeBack(found.name(), taken.parking().founder()), actor)
                 .thenApply(taken -> {
                     LOG.info("group continues from its state in the store: group={}", found.name());
                     return taken;

@@ -6,6 +6,7 @@ import io.murmuration.consensus.internal.backup.OfferFiles;
 import io.murmuration.consensus.internal.backup.OfferFiles.Left;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.log.NodeDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -29,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * It leaves the offer at the arbiter, and a replica that has no leader puts it into the store.
  *
  * <p>The voter may start again with its files, and the offer must not count after that. So each
- * replica has a key in the store, which its next start changes before it reads the offers there. An
- * offer from the arbiter is put only while that key is unchanged. Only the node's actor uses it.
+ * replica has a key in the store, which each start writes before it reads the offers there. An
+ * offer from the arbiter is put only while that key is unchanged, and is kept for as long. Only the
+ * node's actor uses it.
  */
 final class LeftOffers {
 
@@ -38,6 +42,7 @@ final class LeftOffers {
 
     private final ReplicaHost host;
     private final ApplicationGroups groups;
+    private final NodeDirectory directory;
     private final Executor actor;
     private final Executor aside;
 
@@ -46,6 +51,9 @@ final class LeftOffers {
 
         /** The keys of the group as last seen: their revisions by their replicas. */
         final Map<Long, Long> keys = new HashMap<>();
+
+        /** The revision that an earlier process has noted on the disk; 0 if none. */
+        long noted;
 
         boolean isAsking;
         long starts;
@@ -64,7 +72,11 @@ final class LeftOffers {
     /** The groups share a read, so an arbiter that hangs holds one thread. */
     private CompletableFuture<List<Left>> reading = CompletableFuture.completedFuture(List.of());
 
-    LeftOffers(ReplicaHost host, ApplicationGroups groups, Executor actor, Executor aside) {
+    private CompletableFuture<?> tidying = CompletableFuture.completedFuture(true);
+    private boolean isUntidy;
+
+    LeftOffers(ReplicaHost host, ApplicationGroups groups, NodeDirectory directory, Executor actor, Executor aside) {
+        this.directory = directory;
         this.host = host;
         this.groups = groups;
         this.actor = actor;
@@ -80,32 +92,55 @@ final class LeftOffers {
     }
 
     /**
-     * Voids what a replica that starts has left, and then returns what the store has of its group.
+     * Writes the key of a replica that starts, which voids what it has left. Then returns what the
+     * store has of its group.
      *
-     * @param replica 0 if this node has no log
+     * @param ofLog the replica; 0 if this node has no log yet
      */
-    CompletionStage<ParkedGroup> takeBack(String name, long replica) {
-        if (replica == 0) {
+    CompletionStage<ParkedGroup> takeBack(String name, long ofLog) {
+        if (ofLog == 0 && files() == null) {
             return groups.inStore(name);
         }
+        return read(name)
+                .thenComposeAsync(
+                        keys -> keys.containsKey(ofLog)
+                                ? renew(name, ofLog, keys.get(ofLog))
+                                : create(name, ofLog == 0 ? host.replicaId() : ofLog),
+                        actor)
+                .thenComposeAsync(written -> groups.inStore(name), actor);
+    }
+
+    /** A replica also runs if a full store refuses its key, and asks again later. */
+    private CompletionStage<Long> create(String name, long replica) {
+        // The offer of a log that this node has lost still counts.
+        return files() == null || own(name).keys.containsKey(replica)
+                ? CompletableFuture.completedStage(0L)
+                : put(groups.kv(), name, replica).exceptionally(refused -> 0L);
+    }
+
+    private CompletionStage<Long> renew(String name, long replica, long before) {
         Kv kv = groups.kv();
-        return ParkedGroup.replicaKeys(kv, name)
-                .thenCompose(keys -> {
-                    Long before = keys.get(replica);
-                    return before == null
-                            ? CompletableFuture.completedStage(true)
-                            : put(kv, name, replica)
-                                    // A full store still takes a deletion.
-                                    .exceptionallyCompose(
-                                            refused -> ParkedGroup.deleteReplicaKeys(kv, name, Map.of(replica, before)))
-                                    .thenApply(changed -> true);
-                })
-                .thenComposeAsync(voided -> groups.inStore(name), actor);
+        return put(kv, name, replica)
+                // A full store still takes a deletion.
+                .exceptionallyCompose(refused -> ParkedGroup.deleteReplicaKeys(kv, name, Map.of(replica, before)))
+                .whenCompleteAsync((voided, failure) -> tidy(), actor);
     }
 
     private CompletionStage<Long> put(Kv kv, String name, long replica) {
         return ParkedGroup.putReplicaKey(kv, name, replica)
-                .thenApplyAsync(revision -> own(name).keys.merge(replica, revision, Math::max), actor);
+                .thenComposeAsync(
+                        revision -> {
+                            own(name).keys.merge(replica, revision, Math::max);
+                            return groups.withLog(name, () -> noteKey(name, revision))
+                                    .exceptionally(diskIsFull -> revision);
+                        },
+                        actor);
+    }
+
+    /** The next process may have to stop before it has reached the store. */
+    private long noteKey(String name, long revision) {
+        directory.noteKey(name, revision);
+        return revision;
     }
 
     void started(HostedReplica each) {
@@ -135,6 +170,7 @@ final class LeftOffers {
                     }
                     return each.isReadyLeader() && !former.isEmpty() && !former.containsKey(each.replica)
                             ? ParkedGroup.deleteReplicaKeys(kv, each.name, former)
+                                    .whenCompleteAsync((at, failure) -> tidy(), actor)
                             : CompletableFuture.completedStage(0L);
                 })
                 .whenCompleteAsync((done, triedAgainLater) -> log.isAsking = false, actor);
@@ -142,10 +178,19 @@ final class LeftOffers {
 
     /** Finds the key of a log that an earlier process has run. */
     void inherit(String name) {
-        if (files() != null && groups.mayStart()) {
+        if (files() != null) {
+            groups.withLog(name, () -> directory.notedKey(name))
+                    .thenAcceptAsync(noted -> own(name).noted = noted, actor);
+            readUntilKnown(name);
+        }
+    }
+
+    /** A full disk may have refused the note. */
+    private void readUntilKnown(String name) {
+        if (groups.mayStart()) {
             read(name).whenComplete((keys, failure) -> {
                 if (failure != null) {
-                    actor.execute(() -> groups.after(PAUSE, () -> inherit(name)));
+                    actor.execute(() -> groups.after(PAUSE, () -> readUntilKnown(name)));
                 }
             });
         }
@@ -195,8 +240,8 @@ final class LeftOffers {
         List<Left> all = new ArrayList<>();
         own.forEach((name, log) -> {
             Parking.Log end = log.end;
-            Long revision = end == null ? null : log.keys.get(end.replica());
-            if (end != null && revision != null) {
+            long revision = end == null ? 0 : log.keys.getOrDefault(end.replica(), log.noted);
+            if (end != null && revision != 0) {
                 all.add(new Left(
                         name,
                         revision,
@@ -251,13 +296,69 @@ final class LeftOffers {
     private List<Left> readOffers(OfferFiles files, long cluster) {
         List<String> problems = new ArrayList<>();
         try {
-            return files.read(cluster, problems);
+            return files.read(cluster, problems).values().stream()
+                    .flatMap(List::stream)
+                    .toList();
         } catch (IOException e) {
             problems.add(FileErrors.text(e));
             return List.of();
         } finally {
             actor.execute(() -> problems.forEach(this::warn));
         }
+    }
+
+    /**
+     * Deletes the files of which no offer counts any more. Only a change of a key causes that, so
+     * it follows each. The next one makes up for a failure.
+     */
+    private void tidy() {
+        OfferFiles files = files();
+        isUntidy = !tidying.isDone();
+        if (files == null || isUntidy) {
+            return;
+        }
+        long cluster = host.clusterId();
+        tidying = onAside(() -> files.read(cluster, new ArrayList<>())).thenCompose(all -> {
+            CompletionStage<?> last = CompletableFuture.completedStage(true);
+            for (Map.Entry<String, List<Left>> file : all.entrySet()) {
+                last = last.thenComposeAsync(before -> anyCounts(file.getValue()), actor)
+                        .thenCompose(counts -> counts
+                                ? CompletableFuture.completedStage(true)
+                                : onAside(() -> files.delete(file.getKey())));
+            }
+            return last;
+        });
+        var unused = tidying.whenCompleteAsync(
+                (done, failure) -> {
+                    if (isUntidy) {
+                        tidy();
+                    }
+                },
+                actor);
+    }
+
+    private CompletionStage<Boolean> anyCounts(List<Left> offers) {
+        Kv kv = groups.kv();
+        CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
+        for (Left each : offers) {
+            any = any.thenCompose(counts -> counts
+                    ? CompletableFuture.completedStage(true)
+                    : ParkedGroup.hasReplicaKey(
+                            kv, each.group(), each.offer().log().replica(), each.revision()));
+        }
+        return any;
+    }
+
+    private <T> CompletableFuture<T> onAside(Callable<T> work) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return work.call();
+                    } catch (Exception e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                aside);
     }
 
     private void warn(String problem) {

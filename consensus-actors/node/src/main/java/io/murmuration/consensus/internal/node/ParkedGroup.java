@@ -106,6 +106,12 @@ record ParkedGroup(String name, long revision, Parking parking) {
         return change(kv, guards, deletions);
     }
 
+    /** Returns whether the key of a replica has that revision. */
+    static CompletionStage<Boolean> hasReplicaKey(Kv kv, String name, long replica, long revision) {
+        return kv.get(replicaKey(name, replica).utf8())
+                .thenApply(found -> found.isPresent() && found.get().modRevision() == revision);
+    }
+
     /** Adds a needed offer if the key of its replica has that revision. Returns whether it has. */
     CompletionStage<Boolean> offerIfUnchanged(Kv kv, Parking.Offer offer, long ofReplica) {
         Parking.Log log = offer.log();
@@ -116,8 +122,8 @@ record ParkedGroup(String name, long revision, Parking parking) {
         List<Compare> guards =
                 List.of(Compare.unchangedSince(key(name), revision), Compare.unchangedSince(own, ofReplica));
         Op put = new Op.Put(key(name), Bytes.wrap(parking.with(offer).encode()), 0, false);
-        return kv.get(own.utf8())
-                .thenCompose(found -> found.isPresent() && found.get().modRevision() == ofReplica
+        return hasReplicaKey(kv, name, log.replica(), ofReplica)
+                .thenCompose(isUnchanged -> isUnchanged
                         ? change(kv, guards, List.of(put)).thenApply(at -> true)
                         : CompletableFuture.completedStage(false));
     }

@@ -31,7 +31,13 @@ class OfferFilesTest {
 
     private static Left left(String group, long replica) {
         Parking.Log log = new Parking.Log(replica, 3, 40, List.of(ReplicaSet.of(replica, 99)));
-        return new Left(group, 7, new Parking.Offer("node:7100", log));
+        return new Left(group, 1_000 * replica + group.charAt(0), new Parking.Offer("node:7100", log));
+    }
+
+    private List<Left> read(long cluster) throws IOException {
+        return files().read(cluster, problems).values().stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     private List<Path> stored() throws IOException {
@@ -47,17 +53,33 @@ class OfferFilesTest {
         files().write(CLUSTER, 1, Instant.EPOCH, List.of(left("a", 1), left("b", 1)));
         files().write(0xcab, 2, Instant.EPOCH, List.of(left("a", 2)));
 
-        assertThat(files().read(CLUSTER, problems)).containsExactly(left("a", 1), left("b", 1));
+        assertThat(read(CLUSTER)).containsExactly(left("a", 1), left("b", 1));
         assertThat(problems).isEmpty();
     }
 
     @Test
-    void theOldestFilesMakeRoom() throws IOException {
-        for (int node = 1; node <= OfferFiles.KEPT + 2; node++) {
+    void onlyTheFilesOfOtherClustersMakeRoom() throws IOException {
+        int nodes = OfferFiles.KEPT_OF_OTHERS + 2;
+        for (int node = 1; node <= nodes; node++) {
             files().write(CLUSTER, node, Instant.ofEpochSecond(node), List.of(left("a", node + 100)));
         }
+        assertThat(read(CLUSTER)).hasSize(nodes);
 
-        assertThat(files().read(CLUSTER, problems)).hasSize(OfferFiles.KEPT).startsWith(left("a", 103));
+        files().write(0xcab, 1, Instant.EPOCH, List.of(left("a", 1)));
+
+        assertThat(read(CLUSTER)).hasSize(OfferFiles.KEPT_OF_OTHERS).startsWith(left("a", 103));
+    }
+
+    @Test
+    void aFileReplacesThoseOfItsNodeThatHaveNoOtherOffer() throws IOException {
+        files().write(CLUSTER, 1, Instant.ofEpochSecond(1), List.of(left("a", 1), left("b", 1)));
+        files().write(CLUSTER, 1, Instant.ofEpochSecond(2), List.of(left("a", 1)));
+        files().write(CLUSTER, 1, Instant.ofEpochSecond(3), List.of(left("a", 1)));
+        assertThat(read(CLUSTER)).containsExactly(left("a", 1), left("b", 1), left("a", 1));
+
+        files().write(CLUSTER, 1, Instant.ofEpochSecond(3), List.of(left("a", 1), left("b", 1)));
+
+        assertThat(read(CLUSTER)).containsExactly(left("a", 1), left("b", 1));
     }
 
     @Test
@@ -73,7 +95,7 @@ class OfferFilesTest {
             Files.write(damaged, bytes);
             problems.clear();
 
-            assertThat(files().read(CLUSTER, problems)).containsExactly(left("a", 2));
+            assertThat(read(CLUSTER)).containsExactly(left("a", 2));
             assertThat(problems).singleElement().asString().contains(damaged.toString());
         }
     }
