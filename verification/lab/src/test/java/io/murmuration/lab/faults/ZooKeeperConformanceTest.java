@@ -72,7 +72,8 @@ class ZooKeeperConformanceTest {
      * {@code CuratorCache} reads a new node before it reports it, and reports a deletion at once.
      * {@code watches} reads without {@code sync} what a client of another node has just written.
      * {@code testKilledSession} ends the client's session while the waiter may be within a call,
-     * and that waiter then hangs in the client, with a real ZooKeeper too.
+     * and that waiter then hangs in the client, with a real ZooKeeper too. A {@code SharedCount}
+     * that still gets the event of the first connection reports its seed, 10, as a change.
      */
     private static final Map<String, String> RACES = Map.of(
             "FAILS Sessions: ", "wanted [SUSPENDED], got [CONNECTED, SUSPENDED",
@@ -80,6 +81,7 @@ class ZooKeeperConformanceTest {
                     "got [NODE_CREATED /b, NODE_CHANGED /b, NODE_DELETED /a, NODE_CREATED /b/deep]",
             "FAILS TestInterProcessMutex.testReentrant2Threads: ", "expected: <false> but was: <true>",
             "FAILS TestInterProcessMutex.testKilledSession: ", "expected: <true> but was: <false>",
+            "FAILS TestSharedCount.testMultiClients: ", "expected: <[10, ",
             "FAILS watches: ChildrenWatch does", "wanted [[], ['y']], got [['x'], [], ['y']]",
             "FAILS watches: ", "what is there: wanted [b'c'], got [b'b', b'c']",
             "FAILS request-too-large", "-> numChildren = 0\n    +> KeeperErrorCode = ConnectionLoss for /cli-big");
