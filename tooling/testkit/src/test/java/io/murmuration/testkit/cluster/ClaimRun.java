@@ -381,10 +381,12 @@ final class ClaimRun extends GroupRun {
         List<Instance> others = threeVoters();
         others.addAll(platform.start(2));
         List<Instance> away = new ArrayList<>(List.of(others.remove(random.nextInt(5))));
-        run(away.get(0));
-        String replica = "group-" + Memo.REPLICATED.name();
-        platform.awaitExactly(() -> away.get(0).process.system().printTree().contains(replica));
-        platform.cutOff(away, true);
+        Supplier<Memo> cutsOff = () -> {
+            // The call of run tries the state machine first, when the replica has no actor yet.
+            platform.cutOff(away, away.get(0).process.system().printTree().contains("group-memo"));
+            return new Memo();
+        };
+        away.get(0).coordination.run(Replicated.of(Memo.REPLICATED.name(), cutsOff::get, Memo.CODEC));
         platform.await("the group answers", () -> reads(away.get(0)));
         write(away.get(0));
         if (random.nextBoolean()) {

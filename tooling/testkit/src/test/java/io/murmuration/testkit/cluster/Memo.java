@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /** A state machine that keeps the last text it received. */
 final class Memo implements Replicated.Machine<String, String> {
 
-    private static final Replicated.Codec<String, String> CODEC = new Replicated.Codec<>() {
+    static final Replicated.Codec<String, String> CODEC = new Replicated.Codec<>() {
         @Override
         public byte[] encode(String command) {
             return command.getBytes(StandardCharsets.UTF_8);
