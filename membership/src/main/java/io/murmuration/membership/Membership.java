@@ -274,7 +274,8 @@ public final class Membership implements Extension {
      *
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
      * revoked then. Watching the same reference again replaces the notice. A watch of a path stays
-     * with the actor that had the name at first, so watch a successor when the notice has come.
+     * with the actor that has the name when its node gets the request, which later messages can
+     * overtake. So prefer the reference that {@code spawn} has returned, which has an id.
      *
      * <p>A node serves 65,536 watches of other nodes. Further ones wait for room, and it logs that.
      *

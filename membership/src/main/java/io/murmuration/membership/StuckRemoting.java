@@ -1,8 +1,6 @@
 package io.murmuration.membership;
 
-import akka.Done;
 import akka.actor.ActorRef;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.PoisonPill;
 import akka.actor.typed.ActorSystem;
@@ -10,7 +8,6 @@ import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +20,7 @@ final class StuckRemoting {
 
     private static final Logger LOG = LoggerFactory.getLogger(StuckRemoting.class);
     private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration PATIENCE = Duration.ofHours(1);
 
     /** Artery gets this many looks beyond the time in which it may flush its queues. */
     private static final int MORE_LOOKS = 5;
@@ -40,15 +38,18 @@ final class StuckRemoting {
         AtomicInteger looks = new AtomicInteger();
         Runnable look = () -> {
             if (artery.isShutdown() && looks.incrementAndGet() == most) {
-                LOG.warn("Akka's remoting has not stopped, so its connections are closed: waited={} s", most);
+                // That actor is gone if the stop waits for something else.
                 system.actorSelection("/system/remoting-terminator")
-                        .tell(PoisonPill.getInstance(), ActorRef.noSender());
+                        .resolveOne(PATIENCE)
+                        .thenAccept(terminator -> {
+                            LOG.warn(
+                                    "Akka's remoting has not stopped, so its connections are closed: waited={} s",
+                                    most);
+                            terminator.tell(PoisonPill.getInstance(), ActorRef.noSender());
+                        });
             }
         };
-        CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "murmuration-end-remoting", () -> {
-                    typed.scheduler().scheduleWithFixedDelay(LOOK, LOOK, look, OwnDispatcher.of(typed));
-                    return CompletableFuture.completedFuture(Done.getInstance());
-                });
+        // It looks from the start, as an application may have turned the coordinated shutdown off.
+        typed.scheduler().scheduleWithFixedDelay(LOOK, LOOK, look, OwnDispatcher.of(typed));
     }
 }

@@ -55,10 +55,6 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     /** Notifies {@code watcher} when {@code subject} has terminated. */
     record Watch<T>(ActorRef<?> subject, ActorRef<T> watcher, T notice) implements Command {
 
-        private boolean isByName() {
-            return subject.path().uid() == 0;
-        }
-
         private void fire() {
             watcher.tell(notice);
         }
@@ -98,8 +94,13 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
      *
      * @param asker wants a {@link Withdrawn} if the watch has ended. Earlier releases ignore it
      * @param isNew whether it was not watched before this request. Earlier releases never say so
+     * @param named the actor that a request by name has found. Earlier releases ignore it
      */
-    record Accepted(long number, @Nullable ActorRef<Command> asker, boolean isNew) implements Command, WireMessage {}
+    record Accepted(
+            long number,
+            @Nullable ActorRef<Command> asker,
+            boolean isNew,
+            @Nullable ActorRef<Object> named) implements Command, WireMessage {}
 
     /** The watch has ended. */
     record Withdrawn(NodeId from, long number) implements Command, WireMessage {}
@@ -151,11 +152,15 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         boolean accepted;
         boolean wasAccepted;
 
+        /** Has an id once the other node has told it, so that no renewal finds a successor. */
+        ActorRef<Object> subject;
+
         /** How many requests have gone into the outbox. */
         long requests;
 
         Watching(Watch<?> watch, long number, @Nullable NodeId member, @Nullable ActorRef<Command> peer, long version) {
             this.watch = watch;
+            this.subject = watch.subject().unsafeUpcast();
             this.number = number;
             this.member = member;
             this.peer = peer;
@@ -291,9 +296,17 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     }
 
     private Request requestOf(Watching watch) {
-        ActorRef<Object> subject = watch.watch.subject().unsafeUpcast().narrow();
         return new Request(
-                published.self(), watch.number, subject, getContext().getSelf(), watch.watch.isByName(), watch.member);
+                published.self(),
+                watch.number,
+                watch.subject,
+                getContext().getSelf(),
+                isByName(watch.subject),
+                watch.member);
+    }
+
+    private static boolean isByName(ActorRef<?> subject) {
+        return subject.path().uid() == 0;
     }
 
     private WatchOutbox outbox(NodeId node, ActorRef<Command> peer) {
@@ -324,7 +337,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         next(serving, any -> null, hasRefused ? MAX_SERVED : RENEWED).forEach((served, each) -> {
             if (each.stage == Stage.WATCHED && isLive(view, served.from())) {
                 outbox(served.from(), each.requester)
-                        .renew(new Accepted(served.number(), getContext().getSelf(), false), each.requester);
+                        .renew(new Accepted(served.number(), getContext().getSelf(), false, null), each.requester);
             }
         });
         if (hasRefused) {
@@ -453,7 +466,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         Served served = new Served(request.from(), request.number());
         Serving known = serving.get(served);
         if (known != null) {
-            request.replyTo().tell(new Accepted(request.number(), null, false));
+            accept(request, known.subject, false);
         } else if (request.subject().path().address().hasGlobalScope()) {
             getContext()
                     .getLog()
@@ -463,11 +476,16 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             serving.put(served, new Serving(subject, request.replyTo()));
             use(subject, served);
             renewLater();
-            request.replyTo().tell(new Accepted(request.number(), null, true));
+            accept(request, subject, true);
         } else {
             hasRefused = true;
         }
         return this;
+    }
+
+    private static void accept(Request request, ActorRef<?> subject, boolean isNew) {
+        ActorRef<Object> named = request.byName() && !isByName(subject) ? subject.unsafeUpcast() : null;
+        request.replyTo().tell(new Accepted(request.number(), null, isNew, named));
     }
 
     /** Akka's cache of references may have given an actor that had this name earlier. */
@@ -486,6 +504,10 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                         .filter(each -> Objects.equals(each.member, watch.member))
                         .forEach(each -> each.accepted = false);
                 resendLater();
+            }
+            if (accepted.named() != null && isByName(watch.subject) && watch.member != null && watch.peer != null) {
+                outbox(watch.member, watch.peer).remove(requestOf(watch));
+                watch.subject = accepted.named();
             }
             watch.accepted = true;
             watch.wasAccepted = true;
@@ -617,7 +639,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private void fireIfOver(Watching watch, NodeId member, long version, @Nullable Member now) {
         boolean live = now != null && now.isLive() && now.id().equals(member);
         if (version > watch.viewVersion && !live) {
-            boolean isOver = watch.wasAccepted || watch.watch.isByName();
+            boolean isOver = watch.wasAccepted || isByName(watch.subject);
             end(watch, isOver);
             if (!isOver) {
                 onWatch(watch.watch);

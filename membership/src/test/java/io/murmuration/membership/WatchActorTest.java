@@ -7,6 +7,7 @@ import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
@@ -43,7 +44,7 @@ class WatchActorTest {
     @BeforeEach
     void request() {
         actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false, null));
-        requester.expectMessage(SOON, new WatchActor.Accepted(1, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, null, true, null));
     }
 
     @AfterEach
@@ -54,14 +55,14 @@ class WatchActorTest {
     @Test
     void aRepeatedRequestIsAcceptedAgainAndWatchedOnce() {
         actor.tell(new WatchActor.Request(OTHER, 1, subject, requester.getRef(), false, null));
-        requester.expectMessage(SOON, new WatchActor.Accepted(1, null, false));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, null, false, null));
 
         kit.stop(subject);
 
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor, null));
         actor.tell(new WatchActor.Seen(OTHER, 1, null));
         actor.tell(new WatchActor.Request(OTHER, 2, kit.spawn(Behaviors.ignore()), requester.getRef(), false, null));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true, null));
     }
 
     @Test
@@ -71,7 +72,7 @@ class WatchActorTest {
 
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true, null));
         requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
     }
 
@@ -84,8 +85,8 @@ class WatchActorTest {
         actor.tell(new WatchActor.Request(OTHER, 2, earlier, requester.getRef(), true, null));
         actor.tell(new WatchActor.Request(OTHER, 3, earlier, requester.getRef(), false, null));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
-        requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true, now));
+        requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true, null));
         requester.expectMessage(SOON, new WatchActor.Stopped(3, actor, null));
         kit.stop(now);
         requester.expectMessage(SOON, new WatchActor.Stopped(2, actor, null));
@@ -94,7 +95,7 @@ class WatchActorTest {
     @Test
     void aWithdrawnRequestIsNotReported() {
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true, null));
         actor.tell(new WatchActor.Withdrawn(OTHER, 1));
 
         kit.stop(subject);
@@ -165,7 +166,7 @@ class WatchActorTest {
                 new WatchActor.Request(OTHER, watches, kit.spawn(Behaviors.ignore()), requester.getRef(), false, null));
         requester.fishForMessage(
                 SOON,
-                each -> each.equals(new WatchActor.Accepted(watches, null, true))
+                each -> each.equals(new WatchActor.Accepted(watches, null, true, null))
                         ? FishingOutcomes.complete()
                         : FishingOutcomes.continueAndIgnore());
     }
@@ -192,7 +193,7 @@ class WatchActorTest {
 
         actor.tell(WatchActor.Renew.INSTANCE);
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(1, actor, false));
+        requester.expectMessage(SOON, new WatchActor.Accepted(1, actor, false, null));
     }
 
     @Test
@@ -210,7 +211,7 @@ class WatchActorTest {
 
     @Test
     void aWatchThatHasEndedIsWithdrawnWhenItsServerAsks() {
-        actor.tell(new WatchActor.Accepted(77, requester.getRef(), false));
+        actor.tell(new WatchActor.Accepted(77, requester.getRef(), false, null));
 
         requester.expectMessage(SOON, new WatchActor.Withdrawn(published.self(), 77));
     }
@@ -238,7 +239,7 @@ class WatchActorTest {
         actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
 
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true, null));
         watcher.expectNoMessage(Duration.ZERO);
 
         happens(new MembershipEvent.MemberLeft(3, other(MemberState.LEFT)));
@@ -276,6 +277,38 @@ class WatchActorTest {
         watcher.expectMessage(SOON, "second");
     }
 
+    /** The other node may have given the watch up, and the name may have a successor by then. */
+    @Test
+    void aWatchByNameIsRenewedForTheActorThatItHasFound() {
+        ActorTestKit other = ActorTestKit.create("cluster", TestNode.config(OTHER.name(), ""));
+        try {
+            TestProbe<WatchActor.Command> peer = other.createTestProbe();
+            other.system()
+                    .systemActorOf(
+                            Behaviors.monitor(WatchActor.Command.class, peer.getRef(), Behaviors.ignore()),
+                            MembershipNode.WATCH_NAME,
+                            Props.empty());
+            ActorRef<Object> first = other.spawn(Behaviors.ignore(), "named");
+            String address = other.system().address().toString();
+            published.view(TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE, address))));
+            ActorRef<Object> byName = ActorRefResolver.get(kit.system()).resolveActorRef(address + "/user/named");
+            actor.tell(
+                    new WatchActor.Watch<>(byName, kit.<String>createTestProbe().getRef(), "gone"));
+            WatchActor.Request asked = peer.expectMessageClass(WatchActor.Request.class, SOON);
+            assertThat(asked.byName()).isTrue();
+
+            asked.replyTo().tell(new WatchActor.Accepted(asked.number(), null, true, first));
+
+            WatchActor.Request renewal =
+                    new WatchActor.Request(asked.from(), asked.number(), first, asked.replyTo(), false, OTHER);
+            peer.fishForMessage(
+                    SOON,
+                    each -> each.equals(renewal) ? FishingOutcomes.complete() : FishingOutcomes.continueAndIgnore());
+        } finally {
+            other.shutdownTestKit();
+        }
+    }
+
     @Test
     void aRequestForAnEarlierProcessAtThisAddressIsIgnored() {
         NodeId earlier = new NodeId(published.self().name(), published.self().uid() - 1);
@@ -283,7 +316,7 @@ class WatchActorTest {
         actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, earlier));
         actor.tell(new WatchActor.Request(OTHER, 3, subject, requester.getRef(), false, published.self()));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(3, null, true, null));
     }
 
     @Test
@@ -296,7 +329,7 @@ class WatchActorTest {
         TestProbe<String> ofEarlier = kit.createTestProbe();
         actor.tell(new WatchActor.Watch<>(actorOfOther(), ofLater.getRef(), "gone"));
         actor.tell(new WatchActor.Watch<>(actorOfOther(), ofEarlier.getRef(), "gone"));
-        actor.tell(new WatchActor.Accepted(2, null, true));
+        actor.tell(new WatchActor.Accepted(2, null, true, null));
 
         happens(new MembershipEvent.MemberRestarted(3, OTHER, later));
 
@@ -354,7 +387,7 @@ class WatchActorTest {
         nameless.self(new NodeId("late", 1));
         early.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef(), false, null));
 
-        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2, null, true, null));
     }
 
     @Test
@@ -372,13 +405,17 @@ class WatchActorTest {
     }
 
     private Member other(MemberState state) {
+        return other(state, otherSystem());
+    }
+
+    private static Member other(MemberState state, String system) {
         Attributes plain =
                 TestViews.with(OTHER).member(OTHER.name()).orElseThrow().attributes();
         return new Member(
                 OTHER,
                 0,
                 state,
-                new Attributes(1, plain.address(), Map.of(Attributes.AKKA, otherSystem()), plain.tags(), 1, 1));
+                new Attributes(1, plain.address(), Map.of(Attributes.AKKA, system), plain.tags(), 1, 1));
     }
 
     /** Returns the address of a system that never answers: its port belongs to this one. */
