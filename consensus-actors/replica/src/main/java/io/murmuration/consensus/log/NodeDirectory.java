@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  *   DIR/node/sound-NAME  in an aside-N: that log is only there as another was damaged
  *   DIR/node/name        the configured name of the node
  *   DIR/node/had-NAME.ID exists once that replica has had a log of that group
- *   DIR/node/key-NAME    the revision at which the store has last noted a start of that log
  *   DIR/groups/NAME/     the log of a group
  *   DIR/aside-N/         files that were set aside, unchanged
  *   DIR/aside-N/moving/  exists until all of them are there
@@ -62,7 +61,6 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String CLAIMS = "claims";
     private static final String SOUND = "sound-";
     private static final String HAD = "had-";
-    private static final String KEY = "key-";
     /** In the folder {@code node} of a successor: all its files are written. */
     private static final String COMPLETE = "complete";
 
@@ -267,7 +265,7 @@ public final class NodeDirectory implements AutoCloseable {
             if (next != null) {
                 write(GENERATION, next.encode());
             } else if (note != null) {
-                NodeFile.delete(place.folder(NODE), List.of(GENERATION));
+                delete(place.folder(NODE), List.of(GENERATION));
             }
             note = next;
         } catch (IOException e) {
@@ -427,26 +425,36 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             if (place.has(NODE)) {
                 // The acceptance goes first: with it, a founder would begin again under its old id.
-                NodeFile.delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME, GENERATION, CLAIMS));
+                delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME, GENERATION, CLAIMS));
                 Disk folder = place.folder(NODE);
-                NodeFile.delete(
+                delete(
                         folder,
                         folder.list().stream()
-                                .filter(name -> name.startsWith(HAD) || name.startsWith(SOUND) || name.startsWith(KEY))
+                                .filter(name -> name.startsWith(HAD) || name.startsWith(SOUND))
                                 .toList());
             }
             note = null;
             for (String group : groups()) {
                 Disk log = logDisk(group);
-                NodeFile.delete(log, log.list());
+                delete(log, log.list());
                 place.removeEmpty(GROUPS + "/" + group);
             }
             copies().forEach(this::deleteCopy);
-            NodeFile.delete(place.top(), List.of(JOINS_ONLY));
+            delete(place.top(), List.of(JOINS_ONLY));
             recorded = "";
             standing = new Standing.Empty(true);
         } catch (IOException e) {
             throw new LogException(place() + ": deleting the files failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    private static void delete(Disk folder, List<String> names) throws IOException {
+        List<String> there = folder.list();
+        for (String name : names) {
+            if (there.contains(name)) {
+                folder.delete(name);
+                folder.syncDirectory();
+            }
         }
     }
 
@@ -533,7 +541,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     private void forgetClaim() throws IOException {
         if (place.has(NODE)) {
-            NodeFile.delete(place.folder(NODE), List.of(CLAIMS));
+            delete(place.folder(NODE), List.of(CLAIMS));
         }
     }
 
@@ -551,7 +559,7 @@ public final class NodeDirectory implements AutoCloseable {
             if (folder == null || !folder.list().contains(CLAIMS)) {
                 return false;
             } else if (!mayRun.test(NodeFile.read(folder, IDENTITY).getLong())) {
-                NodeFile.delete(folder, List.of(CLAIMS));
+                delete(folder, List.of(CLAIMS));
                 return false;
             }
             for (String each : List.of(COPY, GROUPS, NODE)) {
@@ -670,22 +678,6 @@ public final class NodeDirectory implements AutoCloseable {
             return place.has(NODE) && place.folder(NODE).list().contains(had(group, replica));
         } catch (IOException e) {
             throw refused(place(), Reason.UNREADABLE, "listing the files failed: " + FileErrors.text(e), e);
-        }
-    }
-
-    /** Notes the revision of the key that the replica of a group has in the store. */
-    @InternalApi
-    public void noteKey(String group, long revision) {
-        write(KEY + group, ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
-    }
-
-    /** Returns that revision; 0 if the note is missing or unreadable. */
-    @InternalApi
-    public long notedKey(String group) {
-        try {
-            return NodeFile.read(place.folder(NODE), KEY + group).getLong();
-        } catch (IOException | LogException none) {
-            return 0;
         }
     }
 

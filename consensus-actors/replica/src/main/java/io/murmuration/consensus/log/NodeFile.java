@@ -3,7 +3,6 @@ package io.murmuration.consensus.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -62,17 +61,6 @@ final class NodeFile {
                                 + VERSION + ": start the release that wrote it");
             }
             return bytes.position(HEADER_BYTES).slice();
-        }
-    }
-
-    /** Deletes those that exist, one after the other. */
-    static void delete(Disk folder, List<String> names) throws IOException {
-        List<String> there = folder.list();
-        for (String name : names) {
-            if (there.contains(name)) {
-                folder.delete(name);
-                folder.syncDirectory();
-            }
         }
     }
 

@@ -376,7 +376,7 @@ final class ClaimRun extends GroupRun {
         continueAt(others.get(0), away, arbiter);
     }
 
-    /** The only voter loses the store as its replica begins, and may then crash and restart. */
+    /** The only voter loses the store as its replica begins. */
     void stopHavingBarelyMetStore(Path arbiter) {
         List<Instance> others = threeVoters();
         others.addAll(platform.start(2));
@@ -386,22 +386,35 @@ final class ClaimRun extends GroupRun {
             platform.cutOff(away, away.get(0).process.system().printTree().contains("group-memo"));
             return new Memo();
         };
-        away.get(0).coordination.run(Replicated.of(Memo.REPLICATED.name(), cutsOff::get, Memo.CODEC));
+        away.get(0).coordination.run(Replicated.of(Memo.REPLICATED.name(), cutsOff, Memo.CODEC));
         platform.await("the group answers", () -> reads(away.get(0)));
         write(away.get(0));
-        if (random.nextBoolean()) {
-            note("crash and restart", away);
-            platform.crash(away);
-            away.set(0, platform.restart(away.get(0)));
-            platform.cutOff(away, true);
-            if (random.nextBoolean()) {
-                run(away.get(0));
-            }
-            platform.pass(Duration.ofSeconds(3));
-        }
         platform.stop(away);
         platform.cutOff(away, false);
         continueAt(others.get(0), away, arbiter);
+    }
+
+    /** A copy of the voter's directory starts and stops without reaching the cluster. */
+    void stopCopyOfVoter() {
+        List<Instance> others = threeVoters();
+        List<Instance> voter = platform.start(1);
+        run(voter.get(0));
+        platform.await("the group answers", () -> reads(voter.get(0)));
+        platform.pass(Duration.ofSeconds(5));
+        List<Instance> copy = List.of(platform.launch(voter.get(0).disk.afterCrash()));
+        platform.cutOff(copy, true);
+        platform.pass(Duration.ofSeconds(5));
+        platform.stop(copy);
+        write(voter.get(0));
+
+        platform.cutOff(voter, true);
+        run(others.get(0));
+        platform.pass(Duration.ofSeconds(30));
+
+        assertThat(acknowledged).isPositive();
+        assertThat(reads(others.get(0))).as("a second leader answers").isFalse();
+        platform.cutOff(voter, false);
+        platform.await("the group answers again", () -> reads(others.get(0)));
     }
 
     private void continueAt(Instance heir, List<Instance> away, Path arbiter) {

@@ -12,11 +12,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -52,7 +53,7 @@ public final class OfferFiles {
         this.watched = watched;
     }
 
-    /** Stores the offers of one node, in the place of its files that have no others. */
+    /** Stores the offers of one node, and deletes the oldest files of other clusters. */
     public void write(long cluster, long node, Instant now, List<Left> offers) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
@@ -64,21 +65,15 @@ public final class OfferFiles {
             out.write(offer);
         }
         out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
-        String ofNode = ".n" + Long.toHexString(node) + endingOf(cluster);
-        String name = prefix + BackupFolder.TIME.format(now) + ofNode;
+        String name = prefix + BackupFolder.TIME.format(now) + ".n" + Long.toHexString(node) + endingOf(cluster);
         watched.await(() -> {
             arbiter.put(name, bytes::writeTo);
             return true;
         });
         try {
-            List<String> others = new ArrayList<>();
-            for (String each : watched.await(() -> list(ENDING))) {
-                if (!each.endsWith(endingOf(cluster))) {
-                    others.add(each);
-                } else if (each.endsWith(ofNode) && !each.equals(name) && hasOnly(each, offers)) {
-                    delete(each);
-                }
-            }
+            List<String> others = watched.await(() -> list(ENDING)).stream()
+                    .filter(each -> !each.endsWith(endingOf(cluster)))
+                    .toList();
             for (String each : others.subList(0, Math.max(0, others.size() - KEPT_OF_OTHERS))) {
                 delete(each);
             }
@@ -87,9 +82,19 @@ public final class OfferFiles {
         }
     }
 
-    private boolean hasOnly(String name, List<Left> offers) throws IOException {
-        Set<Long> revisions = offers.stream().map(Left::revision).collect(Collectors.toSet());
-        return watched.await(() -> read(name)).stream().allMatch(each -> revisions.contains(each.revision()));
+    /** Leaves each offer only in the last file that has it. */
+    public static Map<String, List<Left>> withoutRepeated(Map<String, List<Left>> files) {
+        // The endpoint of a node may change with each start.
+        record Same(long revision, Parking.Log log) {}
+        Set<Same> later = new HashSet<>();
+        NavigableMap<String, List<Left>> all = new TreeMap<>(files).descendingMap();
+        for (Map.Entry<String, List<Left>> file : all.entrySet()) {
+            List<Left> offers = new ArrayList<>(file.getValue());
+            offers.removeIf(
+                    each -> !later.add(new Same(each.revision(), each.offer().log())));
+            file.setValue(offers);
+        }
+        return all;
     }
 
     /** Deletes a file that {@link #read(long, List)} has named. */

@@ -134,7 +134,7 @@ final class ApplicationGroups {
         actor = work -> self.tell(new ReplicaHostCommand.Continue(work));
         aside = context.getSystem().dispatchers().lookup(Aside.WORK);
         handover = new LogHandover(host, this, logs, actor, aside);
-        left = new LeftOffers(host, this, logs.directory(), actor, aside);
+        left = new LeftOffers(host, this, actor, aside);
     }
 
     List<Replicated<?, ?>> wanted() {

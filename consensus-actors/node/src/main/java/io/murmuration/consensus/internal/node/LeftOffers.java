@@ -6,7 +6,6 @@ import io.murmuration.consensus.internal.backup.OfferFiles;
 import io.murmuration.consensus.internal.backup.OfferFiles.Left;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.FileErrors;
-import io.murmuration.consensus.log.NodeDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +41,6 @@ final class LeftOffers {
 
     private final ReplicaHost host;
     private final ApplicationGroups groups;
-    private final NodeDirectory directory;
     private final Executor actor;
     private final Executor aside;
 
@@ -51,9 +49,6 @@ final class LeftOffers {
 
         /** The keys of the group as last seen: their revisions by their replicas. */
         final Map<Long, Long> keys = new HashMap<>();
-
-        /** The revision that an earlier process has noted on the disk; 0 if none. */
-        long noted;
 
         boolean isAsking;
         long starts;
@@ -75,8 +70,7 @@ final class LeftOffers {
     private CompletableFuture<?> tidying = CompletableFuture.completedFuture(true);
     private boolean isUntidy;
 
-    LeftOffers(ReplicaHost host, ApplicationGroups groups, NodeDirectory directory, Executor actor, Executor aside) {
-        this.directory = directory;
+    LeftOffers(ReplicaHost host, ApplicationGroups groups, Executor actor, Executor aside) {
         this.host = host;
         this.groups = groups;
         this.actor = actor;
@@ -128,19 +122,7 @@ final class LeftOffers {
 
     private CompletionStage<Long> put(Kv kv, String name, long replica) {
         return ParkedGroup.putReplicaKey(kv, name, replica)
-                .thenComposeAsync(
-                        revision -> {
-                            own(name).keys.merge(replica, revision, Math::max);
-                            return groups.withLog(name, () -> noteKey(name, revision))
-                                    .exceptionally(diskIsFull -> revision);
-                        },
-                        actor);
-    }
-
-    /** The next process may have to stop before it has reached the store. */
-    private long noteKey(String name, long revision) {
-        directory.noteKey(name, revision);
-        return revision;
+                .thenApplyAsync(revision -> own(name).keys.merge(replica, revision, Math::max), actor);
     }
 
     void started(HostedReplica each) {
@@ -176,23 +158,22 @@ final class LeftOffers {
                 .whenCompleteAsync((done, triedAgainLater) -> log.isAsking = false, actor);
     }
 
-    /** Finds the key of a log that an earlier process has run. */
+    /**
+     * Finds the key of a log that an earlier process has run. A revision from the disk would not
+     * do: a copy of the directory could then leave an offer while the voter still takes writes.
+     */
     void inherit(String name) {
-        if (files() != null) {
-            groups.withLog(name, () -> directory.notedKey(name))
-                    .thenAcceptAsync(noted -> own(name).noted = noted, actor);
-            readUntilKnown(name);
-        }
-    }
-
-    /** A full disk may have refused the note. */
-    private void readUntilKnown(String name) {
-        if (groups.mayStart()) {
-            read(name).whenComplete((keys, failure) -> {
-                if (failure != null) {
-                    actor.execute(() -> groups.after(PAUSE, () -> readUntilKnown(name)));
-                }
-            });
+        if (files() != null && groups.mayStart()) {
+            read(name)
+                    .whenCompleteAsync(
+                            (keys, failure) -> {
+                                if (failure == null) {
+                                    tidy();
+                                } else {
+                                    groups.after(PAUSE, () -> inherit(name));
+                                }
+                            },
+                            actor);
         }
     }
 
@@ -240,8 +221,8 @@ final class LeftOffers {
         List<Left> all = new ArrayList<>();
         own.forEach((name, log) -> {
             Parking.Log end = log.end;
-            long revision = end == null ? 0 : log.keys.getOrDefault(end.replica(), log.noted);
-            if (end != null && revision != 0) {
+            Long revision = end == null ? null : log.keys.get(end.replica());
+            if (end != null && revision != null) {
                 all.add(new Left(
                         name,
                         revision,
@@ -308,8 +289,8 @@ final class LeftOffers {
     }
 
     /**
-     * Deletes the files of which no offer counts any more. Only a change of a key causes that, so
-     * it follows each. The next one makes up for a failure.
+     * Deletes the files whose offers no longer count, or are in a later file. It follows each
+     * change of a key, and each start of a node with a log. The next one makes up for a failure.
      */
     private void tidy() {
         OfferFiles files = files();
@@ -320,7 +301,8 @@ final class LeftOffers {
         long cluster = host.clusterId();
         tidying = onAside(() -> files.read(cluster, new ArrayList<>())).thenCompose(all -> {
             CompletionStage<?> last = CompletableFuture.completedStage(true);
-            for (Map.Entry<String, List<Left>> file : all.entrySet()) {
+            for (Map.Entry<String, List<Left>> file :
+                    OfferFiles.withoutRepeated(all).entrySet()) {
                 last = last.thenComposeAsync(before -> anyCounts(file.getValue()), actor)
                         .thenCompose(counts -> counts
                                 ? CompletableFuture.completedStage(true)

@@ -71,15 +71,13 @@ class OfferFilesTest {
     }
 
     @Test
-    void aFileReplacesThoseOfItsNodeThatHaveNoOtherOffer() throws IOException {
+    void aRepeatedOfferCountsForTheLastFileThatHasIt() throws IOException {
         files().write(CLUSTER, 1, Instant.ofEpochSecond(1), List.of(left("a", 1), left("b", 1)));
         files().write(CLUSTER, 1, Instant.ofEpochSecond(2), List.of(left("a", 1)));
         files().write(CLUSTER, 1, Instant.ofEpochSecond(3), List.of(left("a", 1)));
-        assertThat(read(CLUSTER)).containsExactly(left("a", 1), left("b", 1), left("a", 1));
 
-        files().write(CLUSTER, 1, Instant.ofEpochSecond(3), List.of(left("a", 1), left("b", 1)));
-
-        assertThat(read(CLUSTER)).containsExactly(left("a", 1), left("b", 1));
+        assertThat(OfferFiles.withoutRepeated(files().read(CLUSTER, problems)).values())
+                .containsExactly(List.of(left("a", 1)), List.of(), List.of(left("b", 1)));
     }
 
     @Test
