@@ -41,12 +41,14 @@ final class StuckRemoting {
                 // That actor is gone if the stop waits for something else.
                 system.actorSelection("/system/remoting-terminator")
                         .resolveOne(PATIENCE)
-                        .thenAccept(terminator -> {
-                            LOG.warn(
-                                    "Akka's remoting has not stopped, so its connections are closed: waited={} s",
-                                    most);
-                            terminator.tell(PoisonPill.getInstance(), ActorRef.noSender());
-                        });
+                        .thenAcceptAsync(
+                                terminator -> {
+                                    LOG.warn(
+                                            "Akka's remoting has not stopped, so its connections are closed: waited={} s",
+                                            most);
+                                    terminator.tell(PoisonPill.getInstance(), ActorRef.noSender());
+                                },
+                                OwnDispatcher.of(typed));
             }
         };
         // It looks from the start, as an application may have turned the coordinated shutdown off.

@@ -394,6 +394,33 @@ final class ClaimRun extends GroupRun {
         continueAt(others.get(0), away, arbiter);
     }
 
+    /** A replica waits long to join, does so away from the store, and stops as the only voter. */
+    void stopLateJoinerAwayFromStore() {
+        List<Instance> store = threeVoters();
+        List<Instance> two = platform.start(2);
+        Instance first = two.get(0);
+        Instance late = two.get(1);
+        run(first);
+        platform.await("the group answers", () -> reads(first));
+        write(first);
+        platform.links.connections.cut(Links.endpoint(first.number), Links.endpoint(late.number));
+        platform.links.connections.cut(Links.endpoint(first.number), Links.client(late.number));
+        run(late);
+        platform.pass(Duration.ofMillis(59_000 + random.nextInt(5_000)));
+
+        platform.cutOff(List.of(late), true);
+        platform.links.healOneWay(first.number, late.number);
+        platform.links.healOneWay(late.number, first.number);
+        platform.await("the replica has joined", () -> reads(late));
+        platform.stop(List.of(first));
+        write(late);
+        platform.stop(List.of(late));
+
+        run(store.get(0));
+        platform.await("the group answers at the heir", () -> reads(store.get(0)));
+        assertThat(acknowledged).isPositive();
+    }
+
     /** A copy of the voter's directory starts and stops without reaching the cluster. */
     void stopCopyOfVoter() {
         List<Instance> others = threeVoters();

@@ -244,6 +244,12 @@ class GroupsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    void soDoesOneWhoseVoterHasJoinedLateAndAwayFromTheStore(long seed) {
+        play(seed, transientInstances(), false, ClaimRun::stopLateJoinerAwayFromStore);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
     void aCopyOfItsDirectoryDoesNotStandInForAVoter(long seed) {
         play(seed, transientInstances(), false, ClaimRun::stopCopyOfVoter);
     }

@@ -428,7 +428,7 @@ final class ApplicationGroups {
             }
             boolean tidies = looks >= 0 && each.hearsLeader();
             if (tidies || looks % LOOKS_UNTIL_GIVEN == 0) {
-                left.register(each, tidies);
+                left.register(each, looks >= 0);
             }
             if (!each.hearsLeader()) {
                 host.search(each, actor);

@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The voter may start again with its files, and the offer must not count after that. So each
  * replica has a key in the store, which each start writes before it reads the offers there. An
- * offer from the arbiter is put only while that key is unchanged, and is kept for as long. Only the
- * node's actor uses it.
+ * offer from the arbiter is put only while that key is unchanged. Only the node's actor uses it.
  */
 final class LeftOffers {
 
@@ -58,6 +57,9 @@ final class LeftOffers {
     }
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** A replica that a group does not list may still join it, and then lose the store. */
+    private static final int KEPT_UNLISTED = 8;
 
     /** By the names of the groups. */
     private final Map<String, Own> own = new TreeMap<>();
@@ -101,6 +103,7 @@ final class LeftOffers {
                                 ? renew(name, ofLog, keys.get(ofLog))
                                 : create(name, ofLog == 0 ? host.replicaId() : ofLog),
                         actor)
+                .thenRunAsync(ofLog == 0 ? () -> {} : this::tidy, actor)
                 .thenComposeAsync(written -> groups.inStore(name), actor);
     }
 
@@ -116,8 +119,7 @@ final class LeftOffers {
         Kv kv = groups.kv();
         return put(kv, name, replica)
                 // A full store still takes a deletion.
-                .exceptionallyCompose(refused -> ParkedGroup.deleteReplicaKeys(kv, name, Map.of(replica, before)))
-                .whenCompleteAsync((voided, failure) -> tidy(), actor);
+                .exceptionallyCompose(refused -> ParkedGroup.deleteReplicaKeys(kv, name, Map.of(replica, before)));
     }
 
     private CompletionStage<Long> put(Kv kv, String name, long replica) {
@@ -132,7 +134,7 @@ final class LeftOffers {
     }
 
     /**
-     * Creates the key of a running replica. The leader also deletes those of former replicas.
+     * Creates the key of a running replica. The leader also deletes the oldest of other replicas.
      *
      * @param again whether to look although it is known to have one
      */
@@ -145,8 +147,12 @@ final class LeftOffers {
         Kv kv = groups.kv();
         read(each.name)
                 .thenCompose(keys -> {
-                    Map<Long, Long> former = new HashMap<>(keys);
-                    each.addresses.forEach(address -> former.remove(address.replica()));
+                    Map<Long, Long> former = keys.entrySet().stream()
+                            .filter(key ->
+                                    each.addresses.stream().noneMatch(address -> address.replica() == key.getKey()))
+                            .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+                            .skip(KEPT_UNLISTED)
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
                     if (!keys.containsKey(each.replica)) {
                         return put(kv, each.name, each.replica);
                     }
@@ -290,7 +296,7 @@ final class LeftOffers {
 
     /**
      * Deletes the files whose offers no longer count, or are in a later file. It follows each
-     * change of a key, and each start of a node with a log. The next one makes up for a failure.
+     * start with a log, and each deletion of keys. The next one makes up for a failure.
      */
     private void tidy() {
         OfferFiles files = files();
@@ -320,15 +326,19 @@ final class LeftOffers {
     }
 
     private CompletionStage<Boolean> anyCounts(List<Left> offers) {
-        Kv kv = groups.kv();
         CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
         for (Left each : offers) {
-            any = any.thenCompose(counts -> counts
-                    ? CompletableFuture.completedStage(true)
-                    : ParkedGroup.hasReplicaKey(
-                            kv, each.group(), each.offer().log().replica(), each.revision()));
+            any = any.thenComposeAsync(counts -> counts ? CompletableFuture.completedStage(true) : counts(each), actor);
         }
         return any;
+    }
+
+    private CompletionStage<Boolean> counts(Left left) {
+        Parking.Log log = left.offer().log();
+        return ParkedGroup.hasReplicaKey(groups.kv(), left.group(), log.replica(), left.revision())
+                .thenCombine(
+                        groups.inStore(left.group()),
+                        (isUnchanged, found) -> isUnchanged && !found.parking().replaces(log));
     }
 
     private <T> CompletableFuture<T> onAside(Callable<T> work) {
