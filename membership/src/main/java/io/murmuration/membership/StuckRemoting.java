@@ -41,17 +41,15 @@ final class StuckRemoting {
                 // That actor is gone if the stop waits for something else.
                 system.actorSelection("/system/remoting-terminator")
                         .resolveOne(PATIENCE)
-                        .thenAcceptAsync(
-                                terminator -> {
-                                    LOG.warn(
-                                            "Akka's remoting has not stopped, so its connections are closed: waited={} s",
-                                            most);
-                                    terminator.tell(PoisonPill.getInstance(), ActorRef.noSender());
-                                },
-                                OwnDispatcher.of(typed));
+                        .thenAcceptAsync(terminator -> end(terminator, most), OwnDispatcher.of(typed));
             }
         };
         // It looks from the start, as an application may have turned the coordinated shutdown off.
         typed.scheduler().scheduleWithFixedDelay(LOOK, LOOK, look, OwnDispatcher.of(typed));
+    }
+
+    private static void end(ActorRef terminator, long seconds) {
+        LOG.warn("Akka's remoting has not stopped, so its connections are closed: waited={} s", seconds);
+        terminator.tell(PoisonPill.getInstance(), ActorRef.noSender());
     }
 }
