@@ -82,7 +82,9 @@ class ReplayingGroupTest {
         Path now = folder.resolve("now");
         Path image = folder.resolve("image");
         try (Murmuration node = start("first")) {
-            ReplicatedGroup<String, Long> group = node.coordination().run(CountingMachine.REPLICATED);
+            // The first call waits for the start of the group, which a cold JVM makes slow.
+            ReplicatedGroup<String, Long> group =
+                    node.coordination().run(CountingMachine.REPLICATED).within(Duration.ofSeconds(50));
             for (int i = 0; i < COMMANDS; i++) {
                 get(group.apply("1"));
             }
