@@ -38,7 +38,7 @@ final class StuckRemoting {
         AtomicInteger looks = new AtomicInteger();
         Runnable look = () -> {
             if (artery.isShutdown() && looks.incrementAndGet() == most) {
-                // That actor is gone if the stop waits for something else.
+                // The terminator ends with Artery, so it exists only while Artery is stuck.
                 system.actorSelection("/system/remoting-terminator")
                         .resolveOne(PATIENCE)
                         .thenAcceptAsync(terminator -> end(terminator, most), OwnDispatcher.of(typed));
