@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import picocli.CommandLine;
@@ -28,6 +28,10 @@ import picocli.CommandLine;
 final class SecuredNodes {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** A new JVM shares the processors with those of other tests. */
+    private static final Duration START = Duration.ofMinutes(3);
+
     private static final Pattern UP =
             Pattern.compile("is up: gossip ([^ ,]+)(?:, agreement ([^ ,]+))?, management ([^ ,]+),", Pattern.MULTILINE);
 
@@ -135,9 +139,8 @@ final class SecuredNodes {
 
     /** Waits until a node is up, and returns where it listens. */
     Ports ports(String name) {
-        Matcher up = Awaitility.await("node " + name + " is up")
-                .atMost(PATIENCE)
-                .until(() -> UP.matcher(log(name)), Matcher::find);
+        String log = Awaitility.await("node " + name + " is up").atMost(START).until(() -> log(name), UP.asPredicate());
+        MatchResult up = UP.matcher(log).results().findFirst().orElseThrow();
         return new Ports(port(up.group(1)), up.group(2) == null ? 0 : port(up.group(2)), up.group(3));
     }
 
