@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -396,7 +397,40 @@ final class ClaimRun extends GroupRun {
 
     /** A replica waits long to join, does so away from the store, and stops as the only voter. */
     void stopLateJoinerAwayFromStore() {
+        Instance heir = threeVoters().get(0);
+        stopLateJoiner(late -> {});
+
+        run(heir);
+        platform.await("the group answers at the heir", () -> reads(heir));
+    }
+
+    /** So many replicas come and go meanwhile that the store forgets the late one. */
+    void restartForgottenJoiner() {
         List<Instance> store = threeVoters();
+        Instance heir = store.get(0);
+        Instance late = stopLateJoiner(away -> {
+            // Only an instance with a replica of the store runs one of a group.
+            platform.stop(List.of(store.get(2)));
+            for (int i = 0; i < 9; i++) {
+                platform.cutFromNext(List.of(away), 1);
+                List<Instance> later = platform.start(1);
+                run(later.get(0));
+                platform.pass(Duration.ofSeconds(10));
+                platform.stop(later);
+            }
+            // The leader looks at the keys once a minute.
+            platform.pass(Duration.ofSeconds(65));
+        });
+
+        run(heir);
+        platform.pass(Duration.ofSeconds(30));
+        assertThat(reads(heir)).as("an offer counts without its key").isFalse();
+        platform.cutOff(List.of(late), false);
+        run(platform.restart(late));
+        platform.await("the group answers at the heir", () -> reads(heir));
+    }
+
+    private Instance stopLateJoiner(Consumer<Instance> whileCutOff) {
         List<Instance> two = platform.start(2);
         Instance first = two.get(0);
         Instance late = two.get(1);
@@ -409,16 +443,15 @@ final class ClaimRun extends GroupRun {
         platform.pass(Duration.ofMillis(59_000 + random.nextInt(5_000)));
 
         platform.cutOff(List.of(late), true);
+        whileCutOff.accept(late);
         platform.links.healOneWay(first.number, late.number);
         platform.links.healOneWay(late.number, first.number);
         platform.await("the replica has joined", () -> reads(late));
         platform.stop(List.of(first));
         write(late);
         platform.stop(List.of(late));
-
-        run(store.get(0));
-        platform.await("the group answers at the heir", () -> reads(store.get(0)));
         assertThat(acknowledged).isPositive();
+        return late;
     }
 
     /** A copy of the voter's directory starts and stops without reaching the cluster. */

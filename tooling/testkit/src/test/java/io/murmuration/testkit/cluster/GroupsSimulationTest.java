@@ -7,6 +7,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -246,6 +247,11 @@ class GroupsSimulationTest {
     @MethodSource("seeds")
     void soDoesOneWhoseVoterHasJoinedLateAndAwayFromTheStore(long seed) {
         play(seed, transientInstances(), false, ClaimRun::stopLateJoinerAwayFromStore);
+    }
+
+    @Test
+    void aVoterThatTheStoreHasForgottenContinuesItsGroupWhenItStartsAgain() {
+        play(1, transientInstances(), false, ClaimRun::restartForgottenJoiner);
     }
 
     @ParameterizedTest(name = "seed {0}")
