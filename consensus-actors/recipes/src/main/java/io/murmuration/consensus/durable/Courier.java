@@ -524,13 +524,18 @@ public final class Courier {
                 } else if (ending.loss() != null && ending.loss().reason() == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
                 }
-                if (visit.trial == Trial.OPEN) {
-                    visit.error = ending.why();
-                    closeTrial(visit);
-                } else {
-                    postpone(visit, ending.why(), nowMillis);
-                }
+                postponeUntried(visit, ending.why(), nowMillis);
             }
+        }
+    }
+
+    /** The item has not ended its node, so the failure that was stored in advance is taken back. */
+    private void postponeUntried(Visit visit, String why, long nowMillis) {
+        if (visit.trial == Trial.OPEN) {
+            visit.error = why;
+            closeTrial(visit);
+        } else {
+            postpone(visit, why, nowMillis);
         }
     }
 
@@ -579,8 +584,10 @@ public final class Courier {
         if (why.reason() == Reason.QUOTA) {
             // There is no room to set its item aside.
             visit.heldDepth = Pending.Source.DEEPEST;
+            postponeUntried(visit, String.valueOf(why.getMessage()), nowMillis);
+        } else {
+            postpone(visit, String.valueOf(why.getMessage()), nowMillis);
         }
-        postpone(visit, String.valueOf(why.getMessage()), nowMillis);
     }
 
     /** A reminder that has to wait holds nothing else up, and a message what cannot pass it. */

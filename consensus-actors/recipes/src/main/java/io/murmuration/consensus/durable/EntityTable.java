@@ -552,11 +552,13 @@ public final class EntityTable {
                         share.writtenBytes + " bytes are more than the whole quota of the entities '" + type.type()
                                 + "': raise it (withQuota)");
             }
+            long ids = keys.count(KeyRange.prefix(type.expiries()));
             return CoordinationException.refused(
                     Reason.QUOTA,
                     "the entities '" + type.type() + "' have stored " + host.bytesOf(type.prefix()) + " bytes, and "
                             + share.addedBytes + " more would exceed " + share.limitBytes
-                            + ": delete some, or raise their quota (withQuota)");
+                            + ": delete some, or raise their quota (withQuota)"
+                            + (ids == 0 ? "" : ". It also counts " + ids + " ids of messages, each for an hour"));
         }
     }
 }

@@ -44,6 +44,15 @@ class CourierTest implements Courier.Effects {
     }
 
     @Test
+    void soDoesAStoreThatHasNoRoomForTheOutcome() {
+        inherit(2);
+        courier.delivered("ann", Ending.failed(Loss.unknown(Reason.MACHINE, "it has thrown")), LATER);
+        courier.failed("ann", CoordinationException.refused(Reason.QUOTA, "the store is full"), LATER);
+
+        assertThat(written).containsExactly("3 failures", "delivered", "3 failures", "2 failures");
+    }
+
+    @Test
     void theStopThatFollowsAFatalErrorDoesNot() {
         inherit(2);
         courier.convict("ann");

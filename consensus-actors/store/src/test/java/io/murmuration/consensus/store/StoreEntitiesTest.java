@@ -206,6 +206,16 @@ class StoreEntitiesTest {
     }
 
     @Test
+    void aRefusalNamesTheIdsThatTakeTheQuota() {
+        Target ann = new Target("cart", 1, 0, "ann");
+        apply(0, new EntityCommand.Send(ann, "payment-17", MESSAGE, 0));
+        apply(0, new EntityCommand.Send(ann, "payment-18", MESSAGE, 0));
+
+        EntityCommand.Send next = new EntityCommand.Send(new Target("cart", 1, 400, "ann"), "", MESSAGE, 0);
+        assertThat(Stores.refused(() -> apply(0, next))).hasMessageContaining("2 ids of messages");
+    }
+
+    @Test
     void aMessageIsPassedOnToATypeThatIsFull() {
         Target from = new Target("left", 1, 0, "ann");
         EntityCommand.Send next = new EntityCommand.Send(new Target("full", 1, 400, "bob"), "", MESSAGE, 0);
