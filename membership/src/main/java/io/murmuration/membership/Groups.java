@@ -135,8 +135,11 @@ public final class Groups {
         published.usedBy("a group");
         return AskPattern.<GroupsActor.Command, GroupListing.Snapshot<T>>askWithStatus(
                         actor, replyTo -> new GroupsActor.Find<>(key, replyTo), ASK_TIMEOUT, system.scheduler())
-                .thenApply(snapshot ->
-                        snapshot.entries().stream().map(GroupListing.Entry::ref).toList());
+                .thenApplyAsync(
+                        snapshot -> snapshot.entries().stream()
+                                .map(GroupListing.Entry::ref)
+                                .toList(),
+                        OwnDispatcher.callbacks(system));
     }
 
     /**

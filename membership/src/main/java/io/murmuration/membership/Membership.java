@@ -389,7 +389,7 @@ public final class Membership implements Extension {
             Function<ActorRef<MembershipCommand.JoinReply>, MembershipCommand> command) {
         // A slow start may take longer than the reminder waits.
         node.published().joinIsPlanned();
-        return AskPattern.ask(node.manager(), command, JOIN_TIMEOUT, system.scheduler())
+        return offActor(AskPattern.ask(node.manager(), command, JOIN_TIMEOUT, system.scheduler()))
                 .thenApply(reply -> {
                     if (reply instanceof MembershipCommand.Joined joined) {
                         return joined.view();
@@ -410,12 +410,9 @@ public final class Membership implements Extension {
         return offActor(AskPattern.askWithStatus(node.manager(), command, ASK_TIMEOUT, system.scheduler()));
     }
 
-    /**
-     * The future of an ask runs most callbacks on the JDK's common pool, but those behind {@code
-     * exceptionally} or {@code allOf} on the thread of the actor that replies.
-     */
-    private static <T> CompletionStage<T> offActor(CompletionStage<T> asked) {
-        return OwnDispatcher.completedOn(asked.toCompletableFuture().defaultExecutor(), asked);
+    /** Callbacks neither run on the actor that replies, nor wait for the JDK's common pool. */
+    private <T> CompletionStage<T> offActor(CompletionStage<T> asked) {
+        return OwnDispatcher.completedOn(OwnDispatcher.callbacks(system), asked);
     }
 
     /** The id of the extension, also for {@code akka.actor.typed.extensions}. */

@@ -2,6 +2,7 @@ package io.murmuration.membership;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
 import io.murmuration.membership.MembershipActor.Command;
 import io.murmuration.membership.MembershipActor.Counted;
 import io.murmuration.membership.MembershipActor.FromTransport;
@@ -14,6 +15,7 @@ import io.murmuration.membership.transport.TransportCommand;
 import io.murmuration.membership.transport.TransportCounters;
 import io.murmuration.membership.transport.TransportEvent;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,11 +82,11 @@ final class OwnTransport {
             context.getSelf().tell(new Counted(null, get));
             return;
         }
-        context.ask(
-                TransportCounters.class,
+        CompletionStage<TransportCounters> asked = AskPattern.ask(
                 running,
-                ASK_TIMEOUT,
                 TransportCommand.GetCounters::new,
-                (counters, failure) -> new Counted(counters, get));
+                ASK_TIMEOUT,
+                context.getSystem().scheduler());
+        context.pipeToSelf(OwnDispatcher.direct(asked), (counters, failure) -> new Counted(counters, get));
     }
 }

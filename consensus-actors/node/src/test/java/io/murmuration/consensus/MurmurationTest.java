@@ -3,8 +3,10 @@ package io.murmuration.consensus;
 import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
@@ -32,6 +34,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +118,66 @@ class MurmurationTest {
                     .withThrowableThat()
                     .withCauseInstanceOf(CoordinationException.class);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void anInstanceStartsAndSavesItsStoreWhileTheCommonPoolIsBlocked(@TempDir Path folder) throws InterruptedException {
+        Map<String, Object> settings = new HashMap<>(settings(Map.of(
+                "murmuration.consensus.transient",
+                true,
+                "murmuration.consensus.storage",
+                "disk",
+                "murmuration.consensus.data-dir",
+                folder.resolve("first").toString(),
+                "murmuration.consensus.arbiter.url",
+                folder.resolve("arbiter").toString())));
+        Semaphore end = new Semaphore(0);
+        int threads = ForkJoinPool.getCommonPoolParallelism();
+        for (int i = 0; i < threads; i++) {
+            ForkJoinPool.commonPool().execute(end::acquireUninterruptibly);
+        }
+        try {
+            assertTimeoutPreemptively(Duration.ofMinutes(2), () -> {
+                try (Murmuration first = Murmuration.start(settings)) {
+                    first.awaitCluster(Duration.ofMinutes(1));
+                    get(first.membership().stats());
+                    get(first.coordination().kv().put("kept", "yes"));
+                }
+            });
+        } finally {
+            end.release(threads);
+        }
+
+        settings.put("murmuration.consensus.data-dir", folder.resolve("next").toString());
+        try (Murmuration next = Murmuration.start(settings)) {
+            next.awaitCluster(Duration.ofMinutes(1));
+            assertThat(get(next.coordination().kv().get("kept"))).isPresent();
+        }
+    }
+
+    @Test
+    void aMessageThatAnActorSendsAsTheSystemEndsIsReported() {
+        CompletableFuture<WorkerEvent.Dropped> reported = new CompletableFuture<>();
+        EntityType<Integer> type = EntityType.of("it", Integer.class, 1, entity -> Behaviors.<Integer>ignore())
+                .withListener(event -> {
+                    if (event instanceof WorkerEvent.Dropped dropped) {
+                        reported.complete(dropped);
+                    }
+                });
+        try (Murmuration node = Murmuration.start(settings(Map.of()))) {
+            EntityRef<Integer> entity = node.coordination().entities(type).entity("ann");
+            Behavior<Object> lastWord = Behaviors.receiveSignal((context, signal) -> {
+                entity.tell(1);
+                return Behaviors.same();
+            });
+            node.system().systemActorOf(lastWord, "last-word", Props.empty());
+        }
+
+        assertThat(reported)
+                .succeedsWithin(Duration.ofSeconds(30))
+                .extracting(WorkerEvent.Dropped::count)
+                .isEqualTo(1L);
     }
 
     @Test

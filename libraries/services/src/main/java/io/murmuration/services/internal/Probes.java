@@ -167,7 +167,7 @@ public final class Probes implements CheckRunner {
                         // nothing is left to do
                     }
                 },
-                CompletableFuture.delayedExecutor(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+                CompletableFuture.delayedExecutor(end - System.nanoTime(), TimeUnit.NANOSECONDS, Runnable::run));
     }
 
     private String statusLine(Check check, ServiceInstance instance, long end)

@@ -49,6 +49,14 @@ public final class OwnDispatcher {
     }
 
     /**
+     * Returns a future whose callbacks run on the thread that completes {@code stage}. Those of
+     * Akka's own futures run on the JDK's common pool, which the application can block.
+     */
+    public static <T extends @Nullable Object> CompletableFuture<T> direct(CompletionStage<T> stage) {
+        return completedOn(Runnable::run, stage);
+    }
+
+    /**
      * Returns a future for the application, which {@code executor} completes as an actor has
      * completed {@code stage}. Unlike {@code whenCompleteAsync}, it does not wrap a failure.
      */

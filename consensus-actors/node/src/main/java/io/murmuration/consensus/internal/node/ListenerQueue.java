@@ -62,7 +62,7 @@ public final class ListenerQueue {
             }
             if (!closed) {
                 LOG.warn("listener's executor refuses tasks, tried again soon: listener={}", listener, refused);
-                CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
+                CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS, Runnable::run)
                         .execute(this::start);
             }
         }

@@ -3,9 +3,12 @@ package io.murmuration.consensus.internal.node;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.node.CoordinationActor.SessionsEnded;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +39,13 @@ final class ShutdownSequence {
             ActorRef<ClientActor.Command> client,
             CoordinationActor.Stop stop) {
         LOG.debug("ending sessions: within={}", SESSIONS);
-        context.ask(
-                ClientActor.Released.class,
+        CompletionStage<ClientActor.Released> asked = AskPattern.ask(
                 client,
-                SESSIONS.plus(MARGIN),
                 answer -> new ClientActor.Release(SESSIONS, answer),
-                (released, failure) -> new SessionsEnded(stop, text(released, failure)));
+                SESSIONS.plus(MARGIN),
+                context.getSystem().scheduler());
+        context.pipeToSelf(
+                OwnDispatcher.direct(asked), (released, failure) -> new SessionsEnded(stop, text(released, failure)));
     }
 
     private static String text(ClientActor.@Nullable Released released, @Nullable Throwable failure) {

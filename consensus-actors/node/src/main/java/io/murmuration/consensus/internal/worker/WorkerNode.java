@@ -70,8 +70,9 @@ final class WorkerNode {
         for (LocalRegion<?> region : regions()) {
             if (!region.isClosed()) {
                 region.close();
-                region.reports().reportNow();
             }
+            // No tick reports what was sent after the close.
+            region.reports().reportNow();
         }
     }
 

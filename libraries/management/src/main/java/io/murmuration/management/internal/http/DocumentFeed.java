@@ -64,7 +64,8 @@ final class DocumentFeed implements RangeFollower.Copy {
     static AutoCloseable tell(
             ClusterStore store, String prefix, Reader reader, RequestMemory.Share share, EventStream events) {
         DocumentFeed feed = new DocumentFeed(prefix, reader, share, events);
-        Executor later = CompletableFuture.delayedExecutor(RangeFollower.PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+        Executor later =
+                CompletableFuture.delayedExecutor(RangeFollower.PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
         RangeFollower follower = new RangeFollower(store::watch, later, feed.range, feed);
         follower.start();
         return follower;
