@@ -20,7 +20,12 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         /** Stores it in the arbiter. Passes null if that fails. */
         void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then);
 
-        /** Stores as much of the closed logs as fits, after that has failed. */
+        /** Returns whether the last try has failed for a reason that may pass, as in a failover. */
+        default boolean mayRepeat() {
+            return true;
+        }
+
+        /** Stores as much of the closed logs as fits, after the last try has failed. */
         default void saveWhatFits(Runnable then) {
             then.run();
         }
@@ -85,9 +90,12 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         return false;
     }
 
-    /** Leaves the offers of their logs at the arbiter. The replicas must have stopped for good. */
-    default void leaveOffers(Runnable then) {
-        then.run();
+    /**
+     * Leaves the offers of their logs at the arbiter, and passes false if that fails. The replicas
+     * must have stopped for good.
+     */
+    default void leaveOffers(Consumer<Boolean> then) {
+        then.accept(true);
     }
 
     /** Returns whether a claim may close them. Otherwise they begin to save their state. */

@@ -59,6 +59,7 @@ public final class NodeLife {
     public static final String CANNOT_TAKE_PART = "this node cannot take part in consensus: ";
 
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration ARBITER_PAUSE = Duration.ofMillis(500);
     private static final Duration LOOK_UP = Duration.ofSeconds(1);
 
     final LifeSettings settings;
@@ -112,6 +113,12 @@ public final class NodeLife {
     private boolean isTickDue;
     private int readers;
 
+    /** For how long a node that stops waits for others. */
+    private Duration stopPatience = Duration.ZERO;
+
+    /** Until when it repeats its last writes to an arbiter that is away. */
+    private long triesUntilNanos;
+
     /**
      * Starts the life of a node whose directory and transport are open.
      *
@@ -121,6 +128,7 @@ public final class NodeLife {
         this.settings = settings;
         this.process = process;
         this.files = files;
+        triesUntilNanos = process.nowNanos();
         generations = arbiter == null ? null : new Generations(this, arbiter);
         changed();
     }
@@ -461,6 +469,9 @@ public final class NodeLife {
     public void leave(Duration patience) {
         if (order == Order.STAY) {
             order = Order.LEAVE;
+            stopPatience = patience;
+            // That is four fifths of the time to stop. A tenth remains for the rest of the stop.
+            triesUntilNanos = process.nowNanos() + patience.toNanos() / 8 * 9;
             handOver(patience);
             if (generations != null) {
                 process.after(patience, this::endParking);
@@ -516,7 +527,7 @@ public final class NodeLife {
         };
         boolean isLast = outcome == Outcome.LAST;
         LocalReplicas needed = outcome == Outcome.OUT || isLast ? null : replicas;
-        Runnable close = () -> retire(needed == null ? exit : () -> needed.leaveOffers(exit));
+        Runnable close = () -> retire(needed == null ? exit : () -> leaveOffers(needed, exit));
         if (replicas == null || !replicas.isActive() || outcome == Outcome.OUT || (!isLast && generations == null)) {
             close.run();
             return;
@@ -546,8 +557,13 @@ public final class NodeLife {
             });
             return;
         }
+        if (isLast) {
+            // No other node has the latest writes.
+            triesUntilNanos = process.nowNanos() + stopPatience.toNanos();
+        }
         // The backup needs no log, so it begins before they close: their disk may hang.
-        last.save(
+        store(
+                last,
                 isLast,
                 progress,
                 stored -> stopReplicas(() -> {
@@ -560,6 +576,31 @@ public final class NodeLife {
                     }
                 }));
         stopReplicas(() -> {});
+    }
+
+    private void store(
+            LocalReplicas.Frozen last, boolean isLast, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
+        last.save(isLast, progress, stored -> {
+            if (stored == null && last.mayRepeat() && hasTimeToRepeat()) {
+                process.after(ARBITER_PAUSE, () -> store(last, isLast, progress, then));
+            } else {
+                then.accept(stored);
+            }
+        });
+    }
+
+    private void leaveOffers(LocalReplicas own, Runnable then) {
+        own.leaveOffers(isDone -> {
+            if (!isDone && hasTimeToRepeat()) {
+                process.after(ARBITER_PAUSE, () -> leaveOffers(own, then));
+            } else {
+                then.run();
+            }
+        });
+    }
+
+    private boolean hasTimeToRepeat() {
+        return process.nowNanos() + ARBITER_PAUSE.toNanos() - triesUntilNanos < 0;
     }
 
     private void retire(Runnable then) {

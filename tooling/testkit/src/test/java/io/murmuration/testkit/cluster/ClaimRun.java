@@ -395,6 +395,53 @@ final class ClaimRun extends GroupRun {
         continueAt(others.get(0), away, arbiter);
     }
 
+    /** The only voter stops away from the store, whose replicas do not run its group. */
+    void stopBesideClients() {
+        threeVoters();
+        platform.start(2);
+        List<Instance> canary = platform.start(1);
+        run(canary.get(0));
+        platform.await("the group answers", () -> reads(canary.get(0)));
+        write(canary.get(0));
+        pause();
+        platform.cutOff(canary, true);
+        platform.stop(canary);
+
+        // The autopilot gives the free place to an instance that has waited for longer.
+        platform.start(1);
+        platform.pass(Duration.ofSeconds(60));
+        Instance heir = platform.start(1).get(0);
+        assertThat(platform.holders()).doesNotContain(heir);
+        run(heir);
+        platform.await("the group answers at the heir", () -> reads(heir));
+        assertThat(acknowledged).isPositive();
+    }
+
+    /** All instances stop while their arbiter fails over. */
+    void stopInFailover(Path arbiter) {
+        List<Instance> all = new ArrayList<>(platform.start(1));
+        all.addAll(platform.start(random.nextInt(3)));
+        all.forEach(this::run);
+        platform.await("the group answers", () -> reads(all.get(0)));
+        platform.pass(Duration.ofSeconds(20));
+        write(all.get(0));
+        platform.await(all.get(0).coordination.kv().put("kept", "1"));
+
+        FillableArbiter.takeAway(arbiter);
+        for (Instance each : all) {
+            var unused = each.process.leave();
+        }
+        platform.pass(Duration.ofMillis(random.nextInt(1_000, 15_000)));
+        FillableArbiter.free(arbiter);
+        platform.stop(all);
+
+        Instance heir = platform.start(1).get(0);
+        run(heir);
+        platform.await("the group answers at the heir", () -> reads(heir));
+        assertThat(acknowledged).isPositive();
+        assertThat(platform.await(heir.coordination.kv().get("kept"))).isPresent();
+    }
+
     /** A replica waits long to join, does so away from the store, and stops as the only voter. */
     void stopLateJoinerAwayFromStore() {
         Instance heir = threeVoters().get(0);

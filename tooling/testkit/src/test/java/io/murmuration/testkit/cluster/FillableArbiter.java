@@ -8,16 +8,19 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A folder that takes no more backups once it is filled. Its records still change. */
+/** A folder that can be away, or filled. It then takes no more backups, but its records change. */
 public final class FillableArbiter implements ArbiterProvider {
 
     static final String SCHEME = "fillable://";
 
     private static final Set<Path> FULL = ConcurrentHashMap.newKeySet();
+
+    private static final Set<Path> AWAY = ConcurrentHashMap.newKeySet();
 
     private static final Map<Path, Integer> READS = new ConcurrentHashMap<>();
 
@@ -29,8 +32,13 @@ public final class FillableArbiter implements ArbiterProvider {
         FULL.add(folder);
     }
 
+    static void takeAway(Path folder) {
+        AWAY.add(folder);
+    }
+
     static void free(Path folder) {
         FULL.remove(folder);
+        AWAY.remove(folder);
     }
 
     @Override
@@ -44,6 +52,10 @@ public final class FillableArbiter implements ArbiterProvider {
         FolderArbiter real = new FolderArbiter(folder);
         return (Arbiter) Proxy.newProxyInstance(
                 Arbiter.class.getClassLoader(), new Class<?>[] {Arbiter.class}, (proxy, method, arguments) -> {
+                    if (AWAY.contains(folder)
+                            && List.of(method.getExceptionTypes()).contains(IOException.class)) {
+                        throw new IOException("Connection refused");
+                    }
                     if (method.getName().equals("put") && FULL.contains(folder)) {
                         throw new IOException("No space left on device");
                     }

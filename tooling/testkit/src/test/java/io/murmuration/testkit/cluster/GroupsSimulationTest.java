@@ -249,6 +249,18 @@ class GroupsSimulationTest {
         play(seed, transientInstances(), false, ClaimRun::stopLateJoinerAwayFromStore);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void soDoesOneThatOnlyClientsRun(long seed) {
+        play(seed, transientInstances(), false, ClaimRun::stopBesideClients);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aFailoverOfTheArbiterAsAllInstancesStopCostsNoWrite(long seed) {
+        play(seed, withFillableArbiter() + "\nbackup.every = 1 hour", false, run -> run.stopInFailover(folder));
+    }
+
     @Test
     void aVoterThatTheStoreHasForgottenContinuesItsGroupWhenItStartsAgain() {
         play(1, transientInstances(), false, ClaimRun::restartForgottenJoiner);

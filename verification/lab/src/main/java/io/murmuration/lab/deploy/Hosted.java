@@ -11,6 +11,7 @@ import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.life.LocalReplicas;
+import io.murmuration.consensus.life.StoredBackup;
 import io.murmuration.consensus.log.InitialSnapshot;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -230,21 +232,47 @@ final class Hosted implements LocalReplicas {
         }
         long index = node.pod.disk.log().lastIndex();
         Parking.Log end = new Parking.Log(0, node.pod.disk.log().term(index), index, List.of());
-        boolean[] isClosing = {false};
-        Frozen frozen = (isFinal, progress, saved) -> {
-            Invariant.BACKUP_FIRST.require(!isClosing[0], () -> node + " has closed its logs first");
-            Objects.requireNonNull(node.arbiter).save(own.cluster, last, isFinal, stored -> {
-                if (stored != null && !isFinal) {
-                    node.world.judge.leftLog(own.cluster, end);
-                }
-                saved.accept(stored);
-            });
-        };
+        Last frozen = new Last(own.cluster, last, end);
         // The groups of applications are collected meanwhile.
         node.after(node.random.nextLong(100 * DeployPlan.MILLI), () -> {
             then.accept(frozen);
-            isClosing[0] = true;
+            Invariant.BACKUP_FIRST.require(frozen.firstTryNanos != null, () -> node + " has closed its logs first");
         });
+    }
+
+    private final class Last implements Frozen {
+        private final long cluster;
+        private final FrozenGroup store;
+        private final Parking.Log end;
+        private @Nullable Long firstTryNanos;
+        private boolean endsCluster;
+
+        Last(long cluster, FrozenGroup store, Parking.Log end) {
+            this.cluster = cluster;
+            this.store = store;
+            this.end = end;
+        }
+
+        @Override
+        public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
+            firstTryNanos = firstTryNanos == null ? node.world.nowNanos() : firstTryNanos;
+            endsCluster = isFinal;
+            Objects.requireNonNull(node.arbiter).save(cluster, store, isFinal, stored -> {
+                if (stored != null && !isFinal) {
+                    node.world.judge.leftLog(cluster, end);
+                }
+                then.accept(stored);
+            });
+        }
+
+        @Override
+        public void saveWhatFits(Runnable then) {
+            long tried = node.world.nowNanos() - Objects.requireNonNull(firstTryNanos);
+            Invariant.FINAL_BACKUP_REPEATED.require(
+                    !endsCluster || tried >= node.patienceNanos * 9 / 10 - DeployPlan.SECOND,
+                    () -> node + " has given its final backup up");
+            then.run();
+        }
     }
 
     @Override

@@ -62,6 +62,9 @@ final class Node extends Host implements NodeProcess {
     /** When its time to stop has started last. */
     private long graceNanos;
 
+    /** For how long it waits for others as it stops. */
+    long patienceNanos;
+
     Node(Deployment world, Pod pod, SplittableRandom random) {
         super(world, pod.place, random);
         this.pod = pod;
@@ -151,8 +154,8 @@ final class Node extends Host implements NodeProcess {
         run(() -> {
             boolean isHurried = world.plan().has(DeployPlan.Feature.HURRIED);
             // As in the product, a node waits for others for four fifths of its grace period.
-            life.leave(Duration.ofNanos(
-                    isHurried ? random.nextLong(SECOND) : world.plan().graceNanos() * 4 / 5));
+            patienceNanos = isHurried ? random.nextLong(SECOND) : world.plan().graceNanos() * 4 / 5;
+            life.leave(Duration.ofNanos(patienceNanos));
             long workers = random.nextLong(random.nextInt(4) == 0 ? 2 * SECOND : 20 * MILLI);
             after(
                     workers,

@@ -87,6 +87,9 @@ final class DeploymentBugs {
                             "last -> save(last, isLast, progress, close)",
                             "last -> stopReplicas(() -> save(last, isLast, progress, close))")
                     .foundBy("BACKUP_FIRST"),
+            Bug.of("arbiter", "the final backup is tried once")
+                    .at("life.NodeLife", "last.mayRepeat() && hasTimeToRepeat()", "!last.mayRepeat()")
+                    .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
                             "life.Generations",

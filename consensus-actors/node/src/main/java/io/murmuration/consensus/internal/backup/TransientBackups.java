@@ -542,7 +542,8 @@ public final class TransientBackups {
         return found;
     }
 
-    private static boolean isFull(IOException failure) {
+    /** Returns whether a write has failed for lack of space. */
+    public static boolean isFull(IOException failure) {
         return FileErrors.isFull(failure)
                 || String.valueOf(failure.getMessage()).contains("quota exceeded");
     }
@@ -628,8 +629,8 @@ public final class TransientBackups {
 
     /**
      * Deletes the leftovers of a folder and then its oldest backups, but never the newest, until
-     * one of twice its size fits beside the record. A final backup can be tried only once, and the
-     * store ends with it.
+     * one of twice its size fits beside the record. A final backup that does not fit is not tried
+     * again, and the store ends with it.
      *
      * @param failed whether a backup did not fit: then one is deleted in any case
      */

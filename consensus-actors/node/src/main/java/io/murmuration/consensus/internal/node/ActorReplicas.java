@@ -125,7 +125,7 @@ record ActorReplicas(
     }
 
     @Override
-    public void leaveOffers(Runnable then) {
+    public void leaveOffers(Consumer<Boolean> then) {
         hosts.groups.left.write(node, then);
     }
 
@@ -239,6 +239,11 @@ record ActorReplicas(
         @Override
         public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
             Objects.requireNonNull(arbiter).saveLast(last, isFinal, progress, then);
+        }
+
+        @Override
+        public boolean mayRepeat() {
+            return Objects.requireNonNull(arbiter).mayRepeatLast();
         }
 
         @Override

@@ -484,7 +484,7 @@ final class ApplicationGroups {
             stopAndGive(each, bytes -> {}).thenRun(() -> restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2));
         } else {
             if (looks % LOOKS_UNTIL_GIVEN == LOOKS_UNTIL_GIVEN - 1) {
-                left.relay(each.name);
+                left.relay(each.name, host.clusterId());
             }
             if (looks % LOOKS_UNTIL_CALLED == LOOKS_UNTIL_CALLED - 1) {
                 host.callForLogs(each);

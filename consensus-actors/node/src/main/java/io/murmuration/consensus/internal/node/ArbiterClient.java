@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -57,6 +58,17 @@ final class ArbiterClient implements ArbiterCalls {
      * each interval, as people watch the age of its files.
      */
     private volatile @Nullable Saved named;
+
+    /** @param recorded at the first try, as a later read may find the record of another store */
+    private record Unsaved(boolean isFinal, long recorded, Exception error) {
+
+        String reason() {
+            return error instanceof IOException io ? FileErrors.text(io) : error.toString();
+        }
+    }
+
+    /** Null unless a try of the last backup has failed. */
+    private @Nullable Unsaved unsaved;
 
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
         this.node = node;
@@ -239,17 +251,34 @@ final class ArbiterClient implements ArbiterCalls {
 
     /** Stores the last backup of this node, and passes null if that fails. */
     void saveLast(Backup last, boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
+        boolean isFirst = unsaved == null;
+        long recorded = unsaved == null ? recorded() : unsaved.recorded();
+        if (isFinal && isFirst) {
+            LOG.info(
+                    "writing the final backup, which is lost if this process ends first: revision={}", last.revision());
+        }
         node.aside(
-                () -> Optional.ofNullable(storage.save(last, isFinal, recorded(), progress)),
-                written -> then.accept(
-                        written.map(each -> new Kept(each, last.revision())).orElse(null)),
+                () -> storage.save(last, isFinal, recorded, progress),
+                written -> then.accept(new Kept(written, last.revision())),
                 error -> {
-                    LOG.error("the last backup has failed", error);
+                    unsaved = new Unsaved(isFinal, recorded, error);
+                    if (isFirst && mayRepeatLast()) {
+                        LOG.warn("the stop waits for the arbiter to take its backup: reason={}", unsaved.reason());
+                    } else if (!(error instanceof IOException)) {
+                        LOG.error("the last backup has failed", error);
+                    }
                     then.accept(null);
                 });
     }
 
+    /** A full arbiter needs the time for a smaller backup. */
+    boolean mayRepeatLast() {
+        return unsaved != null && unsaved.error() instanceof IOException io && !TransientBackups.isFull(io);
+    }
+
     void saveWhatFits(Backup failed, Runnable then) {
+        Unsaved last = Objects.requireNonNull(unsaved);
+        storage.notSaved(last.isFinal(), last.reason());
         node.aside(() -> storage.saveWhatFits(failed), isSaved -> then.run(), error -> then.run());
     }
 

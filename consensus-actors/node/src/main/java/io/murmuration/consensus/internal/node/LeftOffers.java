@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A transient voter that stops while the store is away cannot {@linkplain Parking offer} its log.
- * It leaves the offer at the arbiter, and a replica that has no leader puts it into the store.
+ * It leaves the offer at the arbiter, and a node that finds no leader puts it into the store.
  *
  * <p>The voter may start again with its files, and the offer must not count after that. So each
  * replica has a key in the store, which each start writes before it reads the offers there. An
@@ -221,8 +222,9 @@ final class LeftOffers {
      * Leaves the offers at the arbiter. No replica of this node may start any more.
      *
      * @param writer outlasts the replicas
+     * @param then gets false if that has failed
      */
-    void write(CoordinationActor writer, Runnable then) {
+    void write(CoordinationActor writer, Consumer<Boolean> then) {
         OfferFiles files = files();
         List<Left> all = new ArrayList<>();
         own.forEach((name, log) -> {
@@ -238,7 +240,7 @@ final class LeftOffers {
             }
         });
         if (files == null || all.isEmpty() || all.equals(written)) {
-            then.run();
+            then.accept(true);
             return;
         }
         long cluster = host.clusterId();
@@ -250,23 +252,24 @@ final class LeftOffers {
                 },
                 done -> {
                     written = done;
-                    then.run();
+                    then.accept(true);
                 },
                 error -> {
-                    LOG.error(
-                            "groups may wait for this node, as the arbiter lacks the offers of their logs: reason={}",
-                            error.getMessage());
-                    then.run();
+                    if (groups.isNews("offers not left")) {
+                        LOG.error(
+                                "groups may wait for this node, as the arbiter lacks the offers of their logs: reason={}",
+                                error.getMessage());
+                    }
+                    then.accept(false);
                 });
     }
 
-    /** Puts the offers that voters of a group have left into the store. */
-    void relay(String name) {
+    /** Puts the offers that voters of a group have left into the store. It needs no replica. */
+    void relay(String name, long cluster) {
         OfferFiles files = files();
         if (files == null) {
             return;
         }
-        long cluster = host.clusterId();
         if (reading.isDone()) {
             reading = CompletableFuture.supplyAsync(() -> readOffers(files, cluster), aside);
         }
@@ -274,7 +277,9 @@ final class LeftOffers {
                 all -> {
                     CompletionStage<?> last = CompletableFuture.completedStage(true);
                     for (Left each : all) {
-                        last = each.group().equals(name) ? last.thenComposeAsync(before -> relay(each), actor) : last;
+                        if (each.group().equals(name)) {
+                            last = last.thenComposeAsync(before -> relay(each, cluster), actor);
+                        }
                     }
                 },
                 actor);
@@ -359,9 +364,9 @@ final class LeftOffers {
         }
     }
 
-    private CompletionStage<?> relay(Left left) {
+    private CompletionStage<?> relay(Left left, long cluster) {
         Kv kv = groups.kv();
-        return groups.inStore(left.group())
+        return ParkedGroup.read(kv, left.group(), cluster)
                 .thenCompose(found -> found.offerIfUnchanged(kv, left.offer(), left.revision()))
                 .whenComplete((isPut, failure) -> {
                     if (failure == null && isPut) {

@@ -85,7 +85,9 @@ final class PendingGroups {
                             ? ParkedGroup.read(kv, name, joined.clusterId()).thenApply(PendingGroups::isVacant)
                             : CompletableFuture.completedStage(true))
                     .thenComposeAsync(
-                            isVacant -> isVacant ? CompletableFuture.completedStage(true) : lacksVoters(hosts, name),
+                            isVacant -> isVacant
+                                    ? CompletableFuture.completedStage(true)
+                                    : lacksVoters(hosts, name, joined.clusterId()),
                             node)
                     .thenAcceptAsync(isVacant -> found(name, isVacant), node);
         }
@@ -93,10 +95,18 @@ final class PendingGroups {
         lookAfter(PAUSE.plusMillis(Math.floorMod(node.runtime.seeds().getAsLong(), spread)));
     }
 
-    private CompletionStage<Boolean> lacksVoters(ReplicaHost hosts, String name) {
+    private CompletionStage<Boolean> lacksVoters(ReplicaHost hosts, String name, long cluster) {
         return new GroupAdmin(hosts.calls(name))
                 .status(GroupCalls.LEADER)
-                .whenCompleteAsync((status, failure) -> report(name, failure == null), node)
+                .whenCompleteAsync(
+                        (status, failure) -> {
+                            report(name, failure == null);
+                            if (failure != null) {
+                                // Perhaps only clients run the group, so no replica does this.
+                                hosts.groups.left.relay(name, cluster);
+                            }
+                        },
+                        node)
                 .thenApplyAsync(
                         status -> status.replicas().stream()
                                         .filter(each -> stays(each.address().node()))

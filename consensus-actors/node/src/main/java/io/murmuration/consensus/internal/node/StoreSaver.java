@@ -220,7 +220,7 @@ final class StoreSaver {
             isLeavingOffers = true;
             node.after(GIVING.dividedBy(2), () -> {
                 if (owesGroups && host.isRunning()) {
-                    host.groups.left.write(node, () -> isLeavingOffers = false);
+                    host.groups.left.write(node, isDone -> isLeavingOffers = false);
                 }
             });
         }

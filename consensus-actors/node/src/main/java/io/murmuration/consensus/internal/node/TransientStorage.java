@@ -584,11 +584,28 @@ final class TransientStorage {
 
     private boolean saveForNext(Backup store, Callable<Boolean> isWanted) {
         try {
-            return writer.await(() -> isWanted.call()
-                    && save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress()) != null);
+            return writer.await(() -> isWanted.call() && saveOnce(store));
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
+    }
+
+    private boolean saveOnce(Backup store) {
+        try {
+            save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress());
+            return true;
+        } catch (IOException e) {
+            notSaved(false, FileErrors.text(e));
+            return false;
+        }
+    }
+
+    void notSaved(boolean isFinal, String reason) {
+        LOG.error(
+                "{}backup failed, so the store stays in {}: reason={}",
+                isFinal ? "final " : "",
+                directory.place(),
+                reason);
     }
 
     /** Returns whether a claimant finds it. None looks into a folder that has no record. */
@@ -834,10 +851,23 @@ final class TransientStorage {
                         + String.join(", ", outdated);
     }
 
-    /** Stores the last backup of this node. Returns null if that has failed. */
-    @Nullable
-    Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) {
+    /** Stores the last backup of this node. */
+    Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) throws IOException {
         return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+    }
+
+    private static Written save(
+            TransientBackups all, Backup last, boolean isFinal, long recorded, LongConsumer progress)
+            throws IOException {
+        all.refuseIfForeign(last, recorded);
+        Written written = all.save(last, progress);
+        if (!isFinal) {
+            LOG.info(
+                    "backup written: file={} revision={}",
+                    all.locate(written.saved().file()),
+                    last.revision());
+        }
+        return written;
     }
 
     /**
@@ -860,32 +890,6 @@ final class TransientStorage {
         return failed.positions().size() > 1
                 && leaveLogs(head.clusterId(), head.node(), false)
                 && leaveLogs(head.clusterId(), head.node(), true);
-    }
-
-    private @Nullable Written save(
-            TransientBackups all, Backup last, boolean isFinal, long recorded, LongConsumer progress) {
-        if (isFinal) {
-            LOG.info(
-                    "writing the final backup, which is lost if this process ends first: revision={}", last.revision());
-        }
-        try {
-            all.refuseIfForeign(last, recorded);
-            Written written = all.save(last, progress);
-            if (!isFinal) {
-                LOG.info(
-                        "backup written: file={} revision={}",
-                        all.locate(written.saved().file()),
-                        last.revision());
-            }
-            return written;
-        } catch (IOException e) {
-            LOG.error(
-                    "{}backup failed, so the store stays in {}: reason={}",
-                    isFinal ? "final " : "",
-                    directory.place(),
-                    FileErrors.text(e));
-            return null;
-        }
     }
 
     /** Ends the cluster. Its backup is marked as final once the directory cannot serve. */
