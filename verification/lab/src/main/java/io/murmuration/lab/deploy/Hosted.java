@@ -236,7 +236,7 @@ final class Hosted implements LocalReplicas {
         // The groups of applications are collected meanwhile.
         node.after(node.random.nextLong(100 * DeployPlan.MILLI), () -> {
             then.accept(frozen);
-            Invariant.BACKUP_FIRST.require(frozen.firstTryNanos != null, () -> node + " has closed its logs first");
+            frozen.isClosing = true;
         });
     }
 
@@ -246,6 +246,7 @@ final class Hosted implements LocalReplicas {
         private final Parking.Log end;
         private @Nullable Long firstTryNanos;
         private boolean endsCluster;
+        private boolean isClosing;
 
         Last(long cluster, FrozenGroup store, Parking.Log end) {
             this.cluster = cluster;
@@ -255,7 +256,10 @@ final class Hosted implements LocalReplicas {
 
         @Override
         public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
-            firstTryNanos = firstTryNanos == null ? node.world.nowNanos() : firstTryNanos;
+            if (firstTryNanos == null) {
+                Invariant.BACKUP_FIRST.require(!isClosing, () -> node + " has closed its logs first");
+                firstTryNanos = node.world.nowNanos();
+            }
             endsCluster = isFinal;
             Objects.requireNonNull(node.arbiter).save(cluster, store, isFinal, stored -> {
                 if (stored != null && !isFinal) {
