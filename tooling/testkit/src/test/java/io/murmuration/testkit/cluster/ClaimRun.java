@@ -418,7 +418,7 @@ final class ClaimRun extends GroupRun {
     }
 
     /** All instances stop while their arbiter fails over. */
-    void stopInFailover(Path arbiter) {
+    void stopInFailover(Path arbiter, boolean inWrite) {
         List<Instance> all = new ArrayList<>(platform.start(1));
         all.addAll(platform.start(random.nextInt(3)));
         all.forEach(this::run);
@@ -427,7 +427,7 @@ final class ClaimRun extends GroupRun {
         write(all.get(0));
         platform.await(all.get(0).coordination.kv().put("kept", "1"));
 
-        FillableArbiter.takeAway(arbiter);
+        FillableArbiter.takeAway(arbiter, inWrite);
         for (Instance each : all) {
             var unused = each.process.leave();
         }

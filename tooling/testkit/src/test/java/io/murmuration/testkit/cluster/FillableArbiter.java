@@ -5,6 +5,7 @@ import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.ArbiterProvider;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ public final class FillableArbiter implements ArbiterProvider {
     private static final Set<Path> FULL = ConcurrentHashMap.newKeySet();
 
     private static final Set<Path> AWAY = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> BREAKING = ConcurrentHashMap.newKeySet();
 
     private static final Map<Path, Integer> READS = new ConcurrentHashMap<>();
 
@@ -32,12 +34,14 @@ public final class FillableArbiter implements ArbiterProvider {
         FULL.add(folder);
     }
 
-    static void takeAway(Path folder) {
-        AWAY.add(folder);
+    /** @param inWrite whether it goes only when it has read the next file */
+    static void takeAway(Path folder, boolean inWrite) {
+        (inWrite ? BREAKING : AWAY).add(folder);
     }
 
     static void free(Path folder) {
         FULL.remove(folder);
+        BREAKING.remove(folder);
         AWAY.remove(folder);
     }
 
@@ -55,6 +59,11 @@ public final class FillableArbiter implements ArbiterProvider {
                     if (AWAY.contains(folder)
                             && List.of(method.getExceptionTypes()).contains(IOException.class)) {
                         throw new IOException("Connection refused");
+                    }
+                    if (method.getName().equals("put") && BREAKING.remove(folder)) {
+                        ((Arbiter.Content) arguments[1]).writeTo(OutputStream.nullOutputStream());
+                        AWAY.add(folder);
+                        throw new IOException("Connection reset");
                     }
                     if (method.getName().equals("put") && FULL.contains(folder)) {
                         throw new IOException("No space left on device");

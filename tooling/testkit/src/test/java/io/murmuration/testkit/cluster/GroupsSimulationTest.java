@@ -258,7 +258,11 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aFailoverOfTheArbiterAsAllInstancesStopCostsNoWrite(long seed) {
-        play(seed, withFillableArbiter() + "\nbackup.every = 1 hour", false, run -> run.stopInFailover(folder));
+        play(
+                seed,
+                withFillableArbiter() + "\nbackup.every = 1 hour",
+                false,
+                run -> run.stopInFailover(folder, seed % 2 == 0));
     }
 
     @Test

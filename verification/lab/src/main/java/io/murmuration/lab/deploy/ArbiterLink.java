@@ -208,7 +208,7 @@ final class ArbiterLink implements ArbiterCalls {
     /** Writes a scheduled backup. */
     void backUp(Replica leader) {
         if (whyNoBackup.isEmpty()) {
-            save(leader.cluster, leader.core.freeze(), false, stored -> {
+            save(backupOf(leader.cluster, leader.core.freeze(), false), false, stored -> {
                 if (stored != null) {
                     node.life.saved(stored);
                 }
@@ -216,13 +216,16 @@ final class ArbiterLink implements ArbiterCalls {
         }
     }
 
-    void save(long cluster, FrozenGroup store, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
+    Backup backupOf(long cluster, FrozenGroup store, boolean isFinal) {
         Instant now = Instant.ofEpochMilli(world.wallMicros() / 1_000);
-        Backup backup = new Backup(new Backup.Head(cluster, node.pod.name, now, isFinal, List.of()), List.of(store));
+        return new Backup(new Backup.Head(cluster, node.pod.name, now, isFinal, List.of()), List.of(store));
+    }
+
+    void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         call(
                 () -> {
                     Written written = arbiter.backups.save(backup, bytes -> {});
-                    world.judge.backedUp(cluster, isFinal ? Long.MAX_VALUE : store.version());
+                    world.judge.backedUp(backup.head().clusterId(), isFinal ? Long.MAX_VALUE : backup.revision());
                     return () -> then.accept(new Kept(written));
                 },
                 why -> then.accept(null));

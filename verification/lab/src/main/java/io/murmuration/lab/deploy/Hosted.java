@@ -10,6 +10,7 @@ import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.internal.backup.RepeatableBackup;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.StoredBackup;
 import io.murmuration.consensus.log.InitialSnapshot;
@@ -244,7 +245,8 @@ final class Hosted implements LocalReplicas {
         private final long cluster;
         private final FrozenGroup store;
         private final Parking.Log end;
-        private @Nullable Long firstTryNanos;
+        private @Nullable RepeatableBackup backup;
+        private long firstTryNanos;
         private boolean endsCluster;
         private boolean isClosing;
 
@@ -256,12 +258,14 @@ final class Hosted implements LocalReplicas {
 
         @Override
         public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
-            if (firstTryNanos == null) {
+            ArbiterLink arbiter = Objects.requireNonNull(node.arbiter);
+            if (backup == null) {
                 Invariant.BACKUP_FIRST.require(!isClosing, () -> node + " has closed its logs first");
                 firstTryNanos = node.world.nowNanos();
+                backup = new RepeatableBackup(arbiter.backupOf(cluster, store, isFinal));
             }
             endsCluster = isFinal;
-            Objects.requireNonNull(node.arbiter).save(cluster, store, isFinal, stored -> {
+            arbiter.save(backup.fromStart(), isFinal, stored -> {
                 if (stored != null && !isFinal) {
                     node.world.judge.leftLog(cluster, end);
                 }
@@ -271,7 +275,7 @@ final class Hosted implements LocalReplicas {
 
         @Override
         public void saveWhatFits(Runnable then) {
-            long tried = node.world.nowNanos() - Objects.requireNonNull(firstTryNanos);
+            long tried = node.world.nowNanos() - firstTryNanos;
             Invariant.FINAL_BACKUP_REPEATED.require(
                     !endsCluster || tried >= node.patienceNanos * 9 / 10 - DeployPlan.SECOND,
                     () -> node + " has given its final backup up");

@@ -8,6 +8,7 @@ import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.internal.backup.RepeatableBackup;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.life.StoredBackup;
@@ -229,16 +230,17 @@ record ActorReplicas(
             if (last == null) {
                 refused.accept(String.valueOf(failure.getMessage()));
             } else {
-                then.accept(new LastBackup(last, arbiter));
+                then.accept(new LastBackup(new RepeatableBackup(last), arbiter));
             }
         }));
     }
 
-    private record LastBackup(Backup last, @Nullable ArbiterClient arbiter) implements Frozen {
+    private record LastBackup(
+            RepeatableBackup last, @Nullable ArbiterClient arbiter) implements Frozen {
 
         @Override
         public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
-            Objects.requireNonNull(arbiter).saveLast(last, isFinal, progress, then);
+            Objects.requireNonNull(arbiter).saveLast(last.fromStart(), isFinal, progress, then);
         }
 
         @Override
@@ -248,7 +250,7 @@ record ActorReplicas(
 
         @Override
         public void saveWhatFits(Runnable then) {
-            Objects.requireNonNull(arbiter).saveWhatFits(last, then);
+            Objects.requireNonNull(arbiter).saveWhatFits(last.fromStart(), then);
         }
     }
 
