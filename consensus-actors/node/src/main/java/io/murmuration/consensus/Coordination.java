@@ -344,10 +344,7 @@ public final class Coordination implements Extension {
         return workers.forApplication(workers.stop(Workers.Limits.within(patience), patience));
     }
 
-    /**
-     * Returns whether this node was told to stop, and starts no more work. Loops can ask this to
-     * end in time.
-     */
+    /** Returns whether this node was told to stop. Loops can ask this to end in time. */
     public boolean isStopping() {
         return code.isStopping()
                 || CoordinatedShutdown.get(Adapter.toClassic(system))

@@ -4,6 +4,7 @@ import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.javadsl.Adapter;
 import ch.qos.logback.classic.Level;
@@ -92,10 +93,15 @@ class ShutdownTest {
 
     /** Tells the node to stop, and waits until it starts no more work. */
     private CompletableFuture<Void> leave() {
+        CompletableFuture<Done> waits = new CompletableFuture<>();
+        // Work may still begin in the earlier phases, in which isStopping() is already true.
+        CoordinatedShutdown.get(node.kit.system()).addTask(StopPhase.OWN, "test", () -> {
+            waits.complete(Done.getInstance());
+            return waits;
+        });
         CompletableFuture<Void> leaving = CompletableFuture.runAsync(node::leave);
-        while (!node.coordination.isStopping()) {
-            Thread.onSpinWait();
-        }
+        get(waits);
+        assertThat(node.coordination.isStopping()).isTrue();
         return leaving;
     }
 
