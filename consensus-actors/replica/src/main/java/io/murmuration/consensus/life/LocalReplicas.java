@@ -25,6 +25,11 @@ public interface LocalReplicas extends HandoverCore.Replicas {
             return true;
         }
 
+        /** Returns whether a second try may get past one that is silent. */
+        default boolean mayOverlap() {
+            return true;
+        }
+
         /** Stores as much of the closed logs as fits, after the last try has failed. */
         default void saveWhatFits(Runnable then) {
             then.run();

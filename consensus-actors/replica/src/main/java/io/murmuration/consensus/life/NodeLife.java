@@ -59,7 +59,6 @@ public final class NodeLife {
     public static final String CANNOT_TAKE_PART = "this node cannot take part in consensus: ";
 
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration ARBITER_PAUSE = Duration.ofMillis(500);
     private static final Duration LOOK_UP = Duration.ofSeconds(1);
 
     final LifeSettings settings;
@@ -557,16 +556,11 @@ public final class NodeLife {
             });
             return;
         }
-        if (isLast) {
-            // No other node has the latest writes.
-            triesUntilNanos = process.nowNanos() + stopPatience.toNanos();
-        }
+        // No other node has the latest writes of the last voter, so it gets its whole patience.
+        long untilNanos = isLast ? process.nowNanos() + stopPatience.toNanos() : triesUntilNanos;
         // The backup needs no log, so it begins before they close: their disk may hang.
-        store(
-                last,
-                isLast,
-                progress,
-                stored -> stopReplicas(() -> {
+        new LastBackup(process, last, isLast, untilNanos, progress)
+                .store(stored -> stopReplicas(() -> {
                     if (stored == null) {
                         last.saveWhatFits(then);
                     } else if (isLast) {
@@ -578,29 +572,14 @@ public final class NodeLife {
         stopReplicas(() -> {});
     }
 
-    private void store(
-            LocalReplicas.Frozen last, boolean isLast, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
-        last.save(isLast, progress, stored -> {
-            if (stored == null && last.mayRepeat() && hasTimeToRepeat()) {
-                process.after(ARBITER_PAUSE, () -> store(last, isLast, progress, then));
-            } else {
-                then.accept(stored);
-            }
-        });
-    }
-
     private void leaveOffers(LocalReplicas own, Runnable then) {
         own.leaveOffers(isDone -> {
-            if (!isDone && hasTimeToRepeat()) {
-                process.after(ARBITER_PAUSE, () -> leaveOffers(own, then));
+            if (!isDone && process.nowNanos() - triesUntilNanos < 0) {
+                process.after(LastBackup.PAUSE, () -> leaveOffers(own, then));
             } else {
                 then.run();
             }
         });
-    }
-
-    private boolean hasTimeToRepeat() {
-        return process.nowNanos() + ARBITER_PAUSE.toNanos() - triesUntilNanos < 0;
     }
 
     private void retire(Runnable then) {

@@ -37,6 +37,7 @@ final class JdbcArbiter implements Arbiter {
     private static final int PAUSES_FOR_SPACE = 20;
 
     private static final long PAUSE_MILLIS = 250;
+    private static final int READ_WAIT_SECONDS = 1;
 
     private final Database database;
     private final Session records;
@@ -51,21 +52,32 @@ final class JdbcArbiter implements Arbiter {
     @Override
     public Optional<Stored> read(String record) throws IOException {
         Arbiters.checkName(record);
-        awaitTurn();
+        if (!takesTurn(READ_WAIT_SECONDS)) {
+            // That connection may lead to a server that has gone.
+            try (Session own = database.session(Database.RECORD_SECONDS)) {
+                return read(own, record);
+            }
+        }
         try {
-            String sql = "SELECT version, content FROM murmuration_records WHERE name = ?";
-            return records.query(sql, row -> new Stored(row.getString(1), row.getBytes(2)), record).stream()
-                    .findFirst();
+            return read(records, record);
         } finally {
             endTurn();
         }
+    }
+
+    private static Optional<Stored> read(Session session, String record) throws IOException {
+        String sql = "SELECT version, content FROM murmuration_records WHERE name = ?";
+        return session.query(sql, row -> new Stored(row.getString(1), row.getBytes(2)), record).stream()
+                .findFirst();
     }
 
     @Override
     public Optional<String> swap(String record, @Nullable String expected, byte[] bytes) throws IOException {
         Arbiters.checkRecord(record, bytes);
         String version = UUID.randomUUID().toString();
-        awaitTurn();
+        if (!takesTurn(Database.RECORD_SECONDS)) {
+            throw database.failure("an earlier call still waits for its answer");
+        }
         try {
             boolean done = expected == null
                     ? records.insert(
@@ -85,11 +97,9 @@ final class JdbcArbiter implements Arbiter {
         }
     }
 
-    private void awaitTurn() throws IOException {
+    private boolean takesTurn(int seconds) throws IOException {
         try {
-            if (!turn.tryLock(Database.RECORD_SECONDS, TimeUnit.SECONDS)) {
-                throw database.failure("an earlier call still waits for its answer");
-            }
+            return turn.tryLock(seconds, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the arbiter " + database);

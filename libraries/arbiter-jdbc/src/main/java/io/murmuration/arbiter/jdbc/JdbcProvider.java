@@ -69,6 +69,11 @@ public final class JdbcProvider implements ArbiterProvider {
             limits.setProperty("connectTimeout", limit);
             limits.setProperty("socketTimeout", limit);
         }
+        if (inSeconds) {
+            // They cover no login. The driver spends both on a host that has gone, before the next.
+            limits.setProperty("connectTimeout", "4");
+            limits.setProperty("cancelSignalTimeout", "2");
+        }
         return driver.connect(url, limits);
     }
 }

@@ -88,7 +88,7 @@ final class DeploymentBugs {
                             "last -> stopReplicas(() -> save(last, isLast, progress, close))")
                     .foundBy("BACKUP_FIRST"),
             Bug.of("arbiter", "the final backup is tried once")
-                    .at("life.NodeLife", "last.mayRepeat() && hasTimeToRepeat()", "!last.mayRepeat()")
+                    .at("life.LastBackup", "frozen.mayRepeat() && hasTime()", "!frozen.mayRepeat()")
                     .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(

@@ -4,6 +4,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.machine.Chunks;
 import java.lang.ref.SoftReference;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A backup whose writing can begin again, although the state of a group can be read only once. It
  * keeps what was read, but the JVM may take that back: the first try must not lack heap for it.
- * Used by one thread at a time.
+ * Tries may run at the same time.
  */
 public final class RepeatableBackup {
 
     private final Backup.Head head;
     private final List<Kept> groups;
+    private int tries;
 
     public RepeatableBackup(Backup once) {
         head = once.head();
@@ -28,7 +30,11 @@ public final class RepeatableBackup {
 
     /** Returns it for one try. That throws {@link IllegalStateException} if parts were taken. */
     public Backup fromStart() {
-        return new Backup(head, groups.stream().map(Kept::fromStart).toList());
+        // Each try gets a file of its own, since one that fails late deletes its file.
+        Instant taken = head.taken().plusMillis(tries++);
+        return new Backup(
+                new Backup.Head(head.clusterId(), head.node(), taken, head.current(), head.missing()),
+                groups.stream().map(Kept::fromStart).toList());
     }
 
     private static final class Kept {
@@ -50,7 +56,7 @@ public final class RepeatableBackup {
             return new FrozenGroup(group.group(), group.index(), group.term(), group.version(), content);
         }
 
-        private byte @Nullable [] part(int position) {
+        private synchronized byte @Nullable [] part(int position) {
             if (position < read) {
                 List<byte[]> kept = parts.get();
                 if (kept == null) {

@@ -230,12 +230,12 @@ record ActorReplicas(
             if (last == null) {
                 refused.accept(String.valueOf(failure.getMessage()));
             } else {
-                then.accept(new LastBackup(new RepeatableBackup(last), arbiter));
+                then.accept(new FrozenState(new RepeatableBackup(last), arbiter));
             }
         }));
     }
 
-    private record LastBackup(
+    private record FrozenState(
             RepeatableBackup last, @Nullable ArbiterClient arbiter) implements Frozen {
 
         @Override
@@ -246,6 +246,11 @@ record ActorReplicas(
         @Override
         public boolean mayRepeat() {
             return Objects.requireNonNull(arbiter).mayRepeatLast();
+        }
+
+        @Override
+        public boolean mayOverlap() {
+            return Objects.requireNonNull(arbiter).hasServers();
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.OfferFiles;
@@ -59,8 +60,7 @@ final class ArbiterClient implements ArbiterCalls {
      */
     private volatile @Nullable Saved named;
 
-    /** @param recorded at the first try, as a later read may find the record of another store */
-    private record Unsaved(boolean isFinal, long recorded, Exception error) {
+    private record Unsaved(boolean isFinal, Exception error) {
 
         String reason() {
             return error instanceof IOException io ? FileErrors.text(io) : error.toString();
@@ -69,6 +69,11 @@ final class ArbiterClient implements ArbiterCalls {
 
     /** Null unless a try of the last backup has failed. */
     private @Nullable Unsaved unsaved;
+
+    private int triesOfLast;
+
+    /** At the first of them, as a later read may find the record of another store. */
+    private long recordedBeforeLast;
 
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
         this.node = node;
@@ -251,24 +256,34 @@ final class ArbiterClient implements ArbiterCalls {
 
     /** Stores the last backup of this node, and passes null if that fails. */
     void saveLast(Backup last, boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
-        boolean isFirst = unsaved == null;
-        long recorded = unsaved == null ? recorded() : unsaved.recorded();
-        if (isFinal && isFirst) {
-            LOG.info(
-                    "writing the final backup, which is lost if this process ends first: revision={}", last.revision());
+        if (++triesOfLast == 1) {
+            recordedBeforeLast = recorded();
+            if (isFinal) {
+                LOG.info(
+                        "writing the final backup, which is lost if this process ends first: revision={}",
+                        last.revision());
+            }
+        } else if (triesOfLast == 2) {
+            LOG.warn(
+                    "the stop waits for the arbiter to take its backup: reason={}",
+                    unsaved == null ? "it is silent" : unsaved.reason());
         }
+        long recorded = recordedBeforeLast;
         node.aside(
                 () -> storage.save(last, isFinal, recorded, progress),
                 written -> then.accept(new Kept(written, last.revision())),
                 error -> {
-                    unsaved = new Unsaved(isFinal, recorded, error);
-                    if (isFirst && mayRepeatLast()) {
-                        LOG.warn("the stop waits for the arbiter to take its backup: reason={}", unsaved.reason());
-                    } else if (!(error instanceof IOException)) {
+                    unsaved = new Unsaved(isFinal, error);
+                    if (!(error instanceof IOException)) {
                         LOG.error("the last backup has failed", error);
                     }
                     then.accept(null);
                 });
+    }
+
+    /** A mounted folder may upload a whole file without progress, and a second one only slows it. */
+    boolean hasServers() {
+        return !(arbiter instanceof FolderArbiter);
     }
 
     /** A full arbiter needs the time for a smaller backup. */

@@ -1,0 +1,98 @@
+package io.murmuration.consensus.life;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the last backup of a node, through a failover of its arbiter. A try that fails is
+ * repeated. One that falls silent gets another beside it, as its server may be gone or only slow.
+ * The first that succeeds counts.
+ */
+final class LastBackup {
+
+    static final Duration PAUSE = Duration.ofMillis(500);
+
+    /** A try is silent after so many pauses without progress. */
+    private static final int SILENT = 16;
+
+    /** A bucket shows no progress within a part of so many MiB. Each gets a second. */
+    private static final int PART_MIB = 5;
+
+    private final NodeProcess process;
+    private final LocalReplicas.Frozen frozen;
+    private final boolean isFinal;
+    private final long untilNanos;
+    private final LongConsumer progress;
+
+    /** Of all tries, which run on other threads. */
+    private final AtomicLong bytes = new AtomicLong();
+
+    private Consumer<@Nullable StoredBackup> then = none -> {};
+    private int tries;
+    private int open;
+    private boolean isDone;
+
+    /** @param untilNanos after which no further try begins */
+    LastBackup(
+            NodeProcess process, LocalReplicas.Frozen frozen, boolean isFinal, long untilNanos, LongConsumer progress) {
+        this.process = process;
+        this.frozen = frozen;
+        this.isFinal = isFinal;
+        this.untilNanos = untilNanos;
+        this.progress = progress;
+    }
+
+    /** Passes the backup on, or null if all tries have failed. */
+    void store(Consumer<@Nullable StoredBackup> then) {
+        this.then = then;
+        begin();
+    }
+
+    private void begin() {
+        int number = ++tries;
+        open++;
+        look(number, bytes.get(), 0);
+        frozen.save(isFinal, this::moved, stored -> ended(number, stored));
+    }
+
+    private void moved(long more) {
+        bytes.addAndGet(more);
+        progress.accept(more);
+    }
+
+    private void look(int number, long before, int silent) {
+        process.after(PAUSE, () -> {
+            if (isDone || number != tries || !hasTime()) {
+                return;
+            }
+            long now = bytes.get();
+            if (silent < SILENT + 2 * Math.min(PART_MIB, now >> 20)) {
+                look(number, now, now == before ? silent + 1 : 0);
+            } else if (frozen.mayOverlap()) {
+                begin();
+            }
+        });
+    }
+
+    private void ended(int number, @Nullable StoredBackup stored) {
+        if (stored == null && number == tries && frozen.mayRepeat() && hasTime()) {
+            tries++;
+            process.after(PAUSE, () -> {
+                open--;
+                if (!isDone) {
+                    begin();
+                }
+            });
+        } else if (!isDone && (stored != null || --open == 0)) {
+            isDone = true;
+            then.accept(stored);
+        }
+    }
+
+    private boolean hasTime() {
+        return process.nowNanos() + PAUSE.toNanos() - untilNanos < 0;
+    }
+}

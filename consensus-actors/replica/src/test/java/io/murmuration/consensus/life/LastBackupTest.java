@@ -1,0 +1,93 @@
+package io.murmuration.consensus.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LastBackupTest {
+
+    private record Try(LongConsumer progress, Consumer<StoredBackup> then) {}
+
+    private final StoredBackup stored = proxy(StoredBackup.class, (self, method, arguments) -> null);
+    private final List<Runnable> timers = new ArrayList<>();
+    private final List<Try> tries = new ArrayList<>();
+    private final List<Boolean> outcomes = new ArrayList<>();
+    private long nowNanos;
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @BeforeEach
+    void begin() {
+        NodeProcess process = proxy(
+                NodeProcess.class,
+                (self, method, arguments) ->
+                        method.getName().equals("after") ? timers.add((Runnable) arguments[1]) : (Object) nowNanos);
+        LocalReplicas.Frozen frozen = (isFinal, progress, then) -> tries.add(new Try(progress, then));
+        new LastBackup(process, frozen, true, Duration.ofSeconds(24).toNanos(), bytes -> {})
+                .store(backup -> outcomes.add(backup != null));
+    }
+
+    private void pass(int seconds) {
+        for (long end = nowNanos + Duration.ofSeconds(seconds).toNanos(); nowNanos < end; ) {
+            nowNanos += LastBackup.PAUSE.toNanos();
+            List<Runnable> due = List.copyOf(timers);
+            timers.clear();
+            due.forEach(Runnable::run);
+        }
+    }
+
+    @Test
+    void aSilentTryGetsAnotherBesideItAndTheFirstSuccessCounts() {
+        pass(10);
+        assertThat(tries).hasSize(2);
+
+        tries.get(1).then().accept(stored);
+        tries.get(0).then().accept(stored);
+        pass(10);
+
+        assertThat(outcomes).containsExactly(true);
+        assertThat(tries).hasSize(2);
+    }
+
+    @Test
+    void oneThatMakesProgressStaysAlone() {
+        for (int step = 0; step < 8; step++) {
+            pass(5);
+            tries.get(0).progress().accept(1_000);
+        }
+
+        assertThat(tries).hasSize(1);
+    }
+
+    @Test
+    void aSlowTryStillCountsWhenTheLaterOnesHaveFailed() {
+        pass(30);
+        tries.subList(1, tries.size()).forEach(each -> each.then().accept(null));
+        assertThat(outcomes).isEmpty();
+
+        tries.get(0).then().accept(stored);
+
+        assertThat(outcomes).containsExactly(true);
+    }
+
+    @Test
+    void failuresAreRepeatedUntilTheTimeIsUp() {
+        for (int second = 0; second <= 24; second++) {
+            assertThat(outcomes).isEmpty();
+            tries.get(second).then().accept(null);
+            pass(1);
+        }
+
+        assertThat(outcomes).containsExactly(false);
+    }
+}
