@@ -281,7 +281,7 @@ final class ArbiterClient implements ArbiterCalls {
                 });
     }
 
-    /** A mounted folder may upload a whole file without progress, and a second one only slows it. */
+    /** A mounted folder may upload a whole file without progress. A second try only slows that. */
     boolean hasServers() {
         return !(arbiter instanceof FolderArbiter);
     }

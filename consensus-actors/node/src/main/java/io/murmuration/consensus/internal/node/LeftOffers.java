@@ -257,7 +257,8 @@ final class LeftOffers {
                 error -> {
                     if (groups.isNews("offers not left")) {
                         LOG.error(
-                                "groups may wait for this node, as the arbiter lacks the offers of their logs: reason={}",
+                                "groups may wait for this node, as the arbiter lacks the offers of their logs:"
+                                        + " reason={}",
                                 error.getMessage());
                     }
                     then.accept(false);
