@@ -1,6 +1,7 @@
 package io.murmuration.consensus.life;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -18,8 +19,8 @@ final class LastBackup {
     /** A try is silent after so many pauses without progress. */
     private static final int SILENT = 16;
 
-    /** A bucket shows no progress within a part of so many MiB. Each gets a second. */
-    private static final int PART_MIB = 5;
+    /** Buffers on the way may hide the progress of so many MiB. Each gets a second. */
+    private static final int BUFFERED_MIB = 5;
 
     private final NodeProcess process;
     private final LocalReplicas.Frozen frozen;
@@ -29,6 +30,8 @@ final class LastBackup {
 
     /** Of all tries, which run on other threads. */
     private final AtomicLong bytes = new AtomicLong();
+
+    private final AtomicBoolean hasMoved = new AtomicBoolean();
 
     private Consumer<@Nullable StoredBackup> then = none -> {};
     private int tries;
@@ -54,23 +57,23 @@ final class LastBackup {
     private void begin() {
         int number = ++tries;
         open++;
-        look(number, bytes.get(), 0);
+        look(number, 0);
         frozen.save(isFinal, this::moved, stored -> ended(number, stored));
     }
 
     private void moved(long more) {
         bytes.addAndGet(more);
+        hasMoved.set(true);
         progress.accept(more);
     }
 
-    private void look(int number, long before, int silent) {
+    private void look(int number, int silent) {
         process.after(PAUSE, () -> {
             if (isDone || number != tries || !hasTime()) {
                 return;
             }
-            long now = bytes.get();
-            if (silent < SILENT + 2 * Math.min(PART_MIB, now >> 20)) {
-                look(number, now, now == before ? silent + 1 : 0);
+            if (silent < SILENT + 2 * Math.min(BUFFERED_MIB, bytes.get() >> 20)) {
+                look(number, hasMoved.getAndSet(false) ? 0 : silent + 1);
             } else if (frozen.mayOverlap()) {
                 begin();
             }

@@ -63,7 +63,7 @@ class LastBackupTest {
     void oneThatMakesProgressStaysAlone() {
         for (int step = 0; step < 8; step++) {
             pass(5);
-            tries.get(0).progress().accept(1_000);
+            tries.get(0).progress().accept(0);
         }
 
         assertThat(tries).hasSize(1);

@@ -73,13 +73,20 @@ final class Database {
 
     private final String shown;
     private final Secrets secrets;
-    private final Source source;
+    private final List<Source> hosts;
     private final Semaphore logins = new Semaphore(LOGINS);
 
+    /** The place of the host that the last login has reached. */
+    private volatile int preferred;
+
     Database(String url, Source source) {
+        this(url, List.of(source));
+    }
+
+    Database(String url, List<Source> hosts) {
         this.shown = Arbiters.shown(url);
         this.secrets = new Secrets(url);
-        this.source = source;
+        this.hosts = hosts;
     }
 
     /** Returns a session that connects when it is used. */
@@ -107,22 +114,43 @@ final class Database {
     }
 
     /**
-     * A {@code DataSource} may wait for ever, so the login runs on a thread that can be left
-     * behind.
+     * A {@code DataSource} may wait for ever, so each login runs on a thread that can be left
+     * behind. A host that is slow gets the next one beside it: a driver would wait for a host that
+     * has gone, in each of the many logins of a backup.
      */
     private Connection logIn() throws SQLException {
-        if (!logins.tryAcquire()) {
-            throw new SQLTimeoutException(LOGINS + " logins have not returned: give the DataSource a login timeout");
-        }
         CompletableFuture<Connection> login = new CompletableFuture<>();
-        Thread thread = new Thread(() -> connect(login), "murmuration-arbiter-login");
-        thread.setDaemon(true);
-        thread.start();
+        List<Thread> threads = new ArrayList<>();
+        List<CompletableFuture<Void>> tries = new ArrayList<>();
+        int first = preferred;
+        while (tries.size() < hosts.size() && !login.isDone()) {
+            if (!logins.tryAcquire()) {
+                login.completeExceptionally(new SQLTimeoutException(
+                        LOGINS + " logins have not returned: give the DataSource a login timeout"));
+                break;
+            }
+            int place = (first + tries.size()) % hosts.size();
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            Thread thread = new Thread(() -> connect(place, login, ended), "murmuration-arbiter-login");
+            thread.setDaemon(true);
+            thread.start();
+            threads.add(thread);
+            tries.add(ended);
+            CompletableFuture.anyOf(login, ended)
+                    .exceptionally(failure -> true)
+                    .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                    .join();
+        }
+        var unused = CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> {
+                    login.completeExceptionally(failure);
+                    return null;
+                });
         try {
             // A driver's own limit comes first, and says more.
-            return login.orTimeout(RECORD_SECONDS + 2L, TimeUnit.SECONDS).join();
+            return login.orTimeout(RECORD_SECONDS + 1L, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            thread.interrupt();
+            threads.forEach(Thread::interrupt);
             if (e.getCause() instanceof TimeoutException) {
                 throw new SQLTimeoutException("the login has got no answer", e);
             }
@@ -132,16 +160,34 @@ final class Database {
         }
     }
 
-    private void connect(CompletableFuture<Connection> login) {
+    private void connect(int place, CompletableFuture<Connection> login, CompletableFuture<Void> ended) {
         try {
-            Connection connection = source.connect();
-            if (!login.complete(connection)) {
-                connection.close();
+            Connection connection = hosts.get(place).connect();
+            boolean isTaken = false;
+            try {
+                if (hosts.size() > 1) {
+                    requirePrimary(connection);
+                }
+                if (!login.isDone()) {
+                    preferred = place;
+                }
+                isTaken = login.complete(connection);
+            } finally {
+                if (!isTaken) {
+                    connection.close();
+                }
             }
+            ended.complete(null);
         } catch (SQLException | RuntimeException | LinkageError e) {
-            login.completeExceptionally(e);
+            ended.completeExceptionally(e);
         } finally {
             logins.release();
+        }
+    }
+
+    private static void requirePrimary(Connection connection) throws SQLException {
+        if (Dialect.of(connection).isStandby(connection)) {
+            throw new SQLException("the server is a standby or read-only, and only the primary has the present state");
         }
     }
 
@@ -357,13 +403,6 @@ final class Database {
             connection.setAutoCommit(true);
             requirePrimary(connection);
             return connection;
-        }
-
-        private static void requirePrimary(Connection connection) throws SQLException {
-            if (Dialect.of(connection).isStandby(connection)) {
-                throw new SQLException(
-                        "the server is a standby or read-only, and only the primary has the present state");
-            }
         }
 
         private static void createTables(Connection connection) throws SQLException {

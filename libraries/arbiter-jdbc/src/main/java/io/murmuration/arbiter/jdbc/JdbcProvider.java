@@ -8,9 +8,12 @@ import io.murmuration.consensus.internal.arbiter.Arbiters;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Opens the arbiter of a JDBC URL, or of the application's data source. */
 @InternalApi
@@ -21,6 +24,9 @@ public final class JdbcProvider implements ArbiterProvider {
     /** PostgreSQL's driver writes other URLs to its own log, with their password. */
     private static final Pattern OF_POSTGRESQL =
             Pattern.compile(POSTGRESQL + "(//[A-Za-z0-9._:,\\[\\]-]*/)?[^/?;=@]*(\\?.*)?");
+
+    private static final Pattern WITH_HOSTS =
+            Pattern.compile("(jdbc:(?:postgresql|mariadb|mysql)://)([\\w.:\\[\\]-]+,[\\w.:,\\[\\]-]+)(/.*)");
 
     @Override
     public boolean accepts(String url) {
@@ -40,7 +46,21 @@ public final class JdbcProvider implements ArbiterProvider {
                     + POSTGRESQL + "//HOST:PORT/DATABASE?user=NAME&password=SECRET");
         }
         Driver driver = driverOf(url);
-        return new JdbcArbiter(new Database(url, () -> connect(driver, url)));
+        return new JdbcArbiter(new Database(
+                url,
+                ofEachHost(url).stream()
+                        .<Database.Source>map(one -> () -> connect(driver, one))
+                        .toList()));
+    }
+
+    /** Returns a URL for each host of a plain list. In other forms, the driver chooses the host. */
+    static List<String> ofEachHost(String url) {
+        Matcher parts = WITH_HOSTS.matcher(url);
+        return parts.matches()
+                ? Stream.of(parts.group(2).split(","))
+                        .map(host -> parts.group(1) + host + parts.group(3))
+                        .toList()
+                : List.of(url);
     }
 
     /** DriverManager would know only the drivers that the first thread to use it could see. */
@@ -70,8 +90,7 @@ public final class JdbcProvider implements ArbiterProvider {
             limits.setProperty("socketTimeout", limit);
         }
         if (inSeconds) {
-            // They cover no login. The driver spends both on a host that has gone, before the next.
-            limits.setProperty("connectTimeout", "4");
+            // A statement fails only after its cancellation has waited so long for a lost host.
             limits.setProperty("cancelSignalTimeout", "2");
         }
         return driver.connect(url, limits);

@@ -33,6 +33,15 @@ class DatabaseTest {
     }
 
     @Test
+    void eachHostOfAPlainListGetsAUrl() {
+        assertThat(JdbcProvider.ofEachHost("jdbc:postgresql://a:1,[::1]:2/shop?password=x,y/z"))
+                .containsExactly(
+                        "jdbc:postgresql://a:1/shop?password=x,y/z", "jdbc:postgresql://[::1]:2/shop?password=x,y/z");
+        assertThat(JdbcProvider.ofEachHost("jdbc:mariadb:sequential://a,b/shop"))
+                .hasSize(1);
+    }
+
+    @Test
     void aLoginThatNeverReturnsIsLeftBehindAndTheNextOneIsTried() {
         Semaphore answers = new Semaphore(0);
         AtomicInteger logins = new AtomicInteger();

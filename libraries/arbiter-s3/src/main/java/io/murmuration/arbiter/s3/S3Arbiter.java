@@ -151,8 +151,8 @@ final class S3Arbiter implements Arbiter {
         return call(s3 -> {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return Optional.of(
-                            s3.putObject(request, body(object, object.length)).eTag());
+                    return Optional.of(s3.putObject(request, body(object, object.length, () -> {}))
+                            .eTag());
                 } catch (S3Exception e) {
                     if (e.statusCode() == PRECONDITION_FAILED || e instanceof NoSuchKeyException) {
                         return Optional.empty();
@@ -166,14 +166,22 @@ final class S3Arbiter implements Arbiter {
         });
     }
 
-    private static RequestBody body(byte[] bytes, int length) {
+    private static RequestBody body(byte[] bytes, int length, Runnable sent) {
         return RequestBody.fromContentProvider(
-                () -> new ByteArrayInputStream(bytes, 0, length), length, "application/octet-stream");
+                () -> new ByteArrayInputStream(bytes, 0, length) {
+                    @Override
+                    public synchronized int read(byte[] into, int offset, int most) {
+                        sent.run();
+                        return super.read(into, offset, most);
+                    }
+                },
+                length,
+                "application/octet-stream");
     }
 
     @Override
     public void put(String file, Content content) throws IOException {
-        Upload upload = new Upload(Arbiters.checkName(file));
+        Upload upload = new Upload(Arbiters.checkName(file), content);
         try {
             Parts.split(content, PART_BYTES, upload);
         } catch (IOException | RuntimeException e) {
@@ -189,10 +197,12 @@ final class S3Arbiter implements Arbiter {
 
         private final String file;
         private final String key;
+        private final Content content;
         private final List<CompletedPart> parts = new ArrayList<>();
         private @Nullable String id;
 
-        Upload(String file) {
+        Upload(String file, Content content) {
+            this.content = content;
             this.file = file;
             this.key = bucket.prefix() + file;
         }
@@ -200,7 +210,7 @@ final class S3Arbiter implements Arbiter {
         @Override
         public void take(int place, byte[] bytes, int length, boolean last) throws IOException {
             if (place == 0 && last) {
-                call(s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(key), body(bytes, length)));
+                call(s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(key), body(bytes, length, content::sent)));
                 return;
             }
             if (place == 0) {
@@ -214,7 +224,7 @@ final class S3Arbiter implements Arbiter {
                                     .key(key)
                                     .uploadId(id)
                                     .partNumber(place + 1),
-                            body(bytes, length)))
+                            body(bytes, length, content::sent)))
                     .eTag();
             parts.add(CompletedPart.builder().partNumber(place + 1).eTag(tag).build());
             if (last) {

@@ -3,6 +3,7 @@ package io.murmuration.lab.arbiter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.murmuration.arbiter.jdbc.ArbiterDataSource;
@@ -16,6 +17,8 @@ import io.murmuration.consensus.machine.Chunks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -262,6 +265,19 @@ abstract class SqlContract extends ServerContract {
                         .hasSize(1);
             }
             assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isEqualTo(RACERS);
+        }
+    }
+
+    @Test
+    void aFirstHostThatIsSilentHoldsUpNoCall() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String both = url().replace("://", "://127.0.0.1:" + silent.getLocalPort() + ",");
+            Arbiter arbiter = closedLater(Arbiters.open(both, system));
+            assertTimeout(Duration.ofSeconds(30), () -> {
+                for (int login = 0; login < 5; login++) {
+                    assertThat(arbiter.list("none")).isEmpty();
+                }
+            });
         }
     }
 

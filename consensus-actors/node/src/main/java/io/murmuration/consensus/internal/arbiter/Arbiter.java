@@ -28,6 +28,9 @@ public interface Arbiter extends AutoCloseable {
         /** Writes the file. It is called at most once. */
         void writeTo(OutputStream out) throws IOException;
 
+        /** Notes that an arbiter has sent more of what it has buffered; on any thread. */
+        default void sent() {}
+
         /**
          * Deletes a file that matters less than this one, and returns whether there was one. An
          * arbiter calls it if it is full, and can go on where it has stopped.

@@ -690,6 +690,11 @@ public final class TransientBackups {
             }
 
             @Override
+            public void sent() {
+                progress.accept(0);
+            }
+
+            @Override
             public boolean makeRoom() throws IOException {
                 progress.accept(0);
                 return deleteOldest(older);
