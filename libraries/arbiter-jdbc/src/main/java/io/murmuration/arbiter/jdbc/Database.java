@@ -13,8 +13,11 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,6 +61,11 @@ final class Database {
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
     private static final int LOGINS = 1_000;
+
+    /** For how long a login is tried at one host alone, and at one that has been silent. */
+    private static final long HEAD_START_MILLIS = 3_000;
+
+    private static final long SILENT_HEAD_START_MILLIS = 200;
     private static final int MAPS_SECONDS = 2;
     private static final String UNCONFIRMED = "a write is not confirmed: ";
 
@@ -76,8 +84,8 @@ final class Database {
     private final List<Source> hosts;
     private final Semaphore logins = new Semaphore(LOGINS);
 
-    /** The place of the host that the last login has reached. */
-    private volatile int preferred;
+    /** The places of the hosts that were too slow for a login, and have taken none since. */
+    private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
 
     Database(String url, Source source) {
         this(url, List.of(source));
@@ -116,30 +124,34 @@ final class Database {
     /**
      * A {@code DataSource} may wait for ever, so each login runs on a thread that can be left
      * behind. A host that is slow gets the next one beside it: a driver would wait for a host that
-     * has gone, in each of the many logins of a backup.
+     * has gone, in each of the many logins of a backup. Each login begins with the first host,
+     * since a later one may be a former primary that answers and confirms no write.
      */
     private Connection logIn() throws SQLException {
         CompletableFuture<Connection> login = new CompletableFuture<>();
         List<Thread> threads = new ArrayList<>();
         List<CompletableFuture<Void>> tries = new ArrayList<>();
-        int first = preferred;
         while (tries.size() < hosts.size() && !login.isDone()) {
             if (!logins.tryAcquire()) {
                 login.completeExceptionally(new SQLTimeoutException(
                         LOGINS + " logins have not returned: give the DataSource a login timeout"));
                 break;
             }
-            int place = (first + tries.size()) % hosts.size();
+            int place = tries.size();
             CompletableFuture<Void> ended = new CompletableFuture<>();
             Thread thread = new Thread(() -> connect(place, login, ended), "murmuration-arbiter-login");
             thread.setDaemon(true);
             thread.start();
             threads.add(thread);
             tries.add(ended);
-            CompletableFuture.anyOf(login, ended)
-                    .exceptionally(failure -> true)
-                    .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+            long millis = silent.contains(place) ? SILENT_HEAD_START_MILLIS : HEAD_START_MILLIS;
+            boolean hasEnded = CompletableFuture.anyOf(login, ended)
+                    .handle((any, failure) -> true)
+                    .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
                     .join();
+            if (!hasEnded) {
+                silent.add(place);
+            }
         }
         var unused = CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
@@ -147,17 +159,29 @@ final class Database {
                     return null;
                 });
         try {
-            // A driver's own limit comes first, and says more.
-            return login.orTimeout(RECORD_SECONDS + 1L, TimeUnit.SECONDS).join();
+            // With the head start, a driver's own limit comes first. It says more.
+            return login.orTimeout(RECORD_SECONDS - 1L, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             threads.forEach(Thread::interrupt);
-            if (e.getCause() instanceof TimeoutException) {
+            if (tries.size() > 1) {
+                throw new SQLException(reasons(tries), e);
+            } else if (e.getCause() instanceof TimeoutException) {
                 throw new SQLTimeoutException("the login has got no answer", e);
             }
             throw e.getCause() instanceof SQLException failure
                     ? failure
                     : new SQLException(String.valueOf(e.getCause()), e);
         }
+    }
+
+    private static String reasons(List<CompletableFuture<Void>> tries) {
+        StringJoiner all = new StringJoiner("; ");
+        for (int place = 0; place < tries.size(); place++) {
+            Throwable failure =
+                    tries.get(place).handle((none, thrown) -> thrown).getNow(null);
+            all.add("host " + (place + 1) + ": " + (failure == null ? "no answer" : failure.getMessage()));
+        }
+        return all.toString();
     }
 
     private void connect(int place, CompletableFuture<Connection> login, CompletableFuture<Void> ended) {
@@ -168,9 +192,7 @@ final class Database {
                 if (hosts.size() > 1) {
                     requirePrimary(connection);
                 }
-                if (!login.isDone()) {
-                    preferred = place;
-                }
+                silent.remove(place);
                 isTaken = login.complete(connection);
             } finally {
                 if (!isTaken) {

@@ -40,13 +40,14 @@ enum Dialect {
                 : write;
     }
 
-    /** Returns whether the server is a copy of another, and may lag. */
+    /** Returns whether the server is a copy of another, which may lag, or is read-only. */
     boolean isStandby(Connection connection) throws SQLException {
         if (this == OTHER) {
             return false;
         }
-        String sql =
-                this == POSTGRESQL ? "SELECT pg_is_in_recovery()" : "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF')";
+        String sql = this == POSTGRESQL
+                ? "SELECT pg_is_in_recovery() OR current_setting('transaction_read_only')::boolean"
+                : "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF')";
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             return row.next() && row.getBoolean(1);

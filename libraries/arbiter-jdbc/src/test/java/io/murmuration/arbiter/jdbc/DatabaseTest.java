@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.util.PSQLWarning;
@@ -39,6 +41,26 @@ class DatabaseTest {
                         "jdbc:postgresql://a:1/shop?password=x,y/z", "jdbc:postgresql://[::1]:2/shop?password=x,y/z");
         assertThat(JdbcProvider.ofEachHost("jdbc:mariadb:sequential://a,b/shop"))
                 .hasSize(1);
+    }
+
+    @Test
+    void eachLoginBeginsWithTheFirstHostAndGivesTheReasonOfEach() {
+        List<String> asked = new CopyOnWriteArrayList<>();
+        List<Database.Source> hosts = Stream.of("refused", "wrong password")
+                .<Database.Source>map(reason -> () -> {
+                    asked.add(reason);
+                    throw new SQLException(reason);
+                })
+                .toList();
+
+        try (Database.Session session = new Database("datasource", hosts).session(Database.RECORD_SECONDS)) {
+            for (int login = 0; login < 2; login++) {
+                assertThatIOException()
+                        .isThrownBy(() -> session.update(""))
+                        .withMessageContaining("host 1: refused; host 2: wrong password");
+            }
+        }
+        assertThat(asked).containsExactly("refused", "wrong password", "refused", "wrong password");
     }
 
     @Test

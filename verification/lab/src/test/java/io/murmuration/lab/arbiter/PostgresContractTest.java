@@ -1,6 +1,7 @@
 package io.murmuration.lab.arbiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -69,6 +70,15 @@ class PostgresContractTest extends SqlContract {
     @Override
     String createUser(String name) {
         return "CREATE USER " + name + "; REVOKE CREATE ON SCHEMA public FROM PUBLIC";
+    }
+
+    @Test
+    void aReadOnlyServerIsRefused() {
+        String readOnly = url() + "&options=-c%20default_transaction_read_only%3Don";
+
+        assertThatIOException()
+                .isThrownBy(() -> closedLater(Arbiters.open(readOnly, system)).read("r"))
+                .withMessageContaining("is a standby or read-only");
     }
 
     @Test
