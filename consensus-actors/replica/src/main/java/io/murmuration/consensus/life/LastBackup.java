@@ -28,7 +28,7 @@ final class LastBackup {
     private final long untilNanos;
     private final LongConsumer progress;
 
-    /** Of all tries, which run on other threads. */
+    /** The bytes that all tries have written and read. They add to it on other threads. */
     private final AtomicLong bytes = new AtomicLong();
 
     private final AtomicBoolean hasMoved = new AtomicBoolean();

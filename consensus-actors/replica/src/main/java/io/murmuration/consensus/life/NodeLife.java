@@ -469,7 +469,7 @@ public final class NodeLife {
         if (order == Order.STAY) {
             order = Order.LEAVE;
             stopPatience = patience;
-            // That is four fifths of the time to stop. A tenth remains for the rest of the stop.
+            // The patience is 4/5 of the shutdown timeout, so the tries end at 9/10 of it.
             triesUntilNanos = process.nowNanos() + patience.toNanos() / 8 * 9;
             handOver(patience);
             if (generations != null) {

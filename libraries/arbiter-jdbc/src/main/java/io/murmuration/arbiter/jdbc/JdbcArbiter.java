@@ -53,7 +53,7 @@ final class JdbcArbiter implements Arbiter {
     public Optional<Stored> read(String record) throws IOException {
         Arbiters.checkName(record);
         if (!takesTurn(READ_WAIT_SECONDS)) {
-            // That connection may lead to a server that has gone.
+            // An earlier call holds the shared connection, whose server may have gone.
             try (Session own = database.session(Database.RECORD_SECONDS)) {
                 return read(own, record);
             }
