@@ -1,8 +1,6 @@
 package io.murmuration.consensus.life;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +26,6 @@ final class LastBackup {
     private final long untilNanos;
     private final LongConsumer progress;
 
-    /** The bytes that all tries have written and read. They add to it on other threads. */
-    private final AtomicLong bytes = new AtomicLong();
-
-    private final AtomicBoolean hasMoved = new AtomicBoolean();
-
     private Consumer<@Nullable StoredBackup> then = none -> {};
     private int tries;
     private int open;
@@ -57,23 +50,18 @@ final class LastBackup {
     private void begin() {
         int number = ++tries;
         open++;
-        look(number, 0);
-        frozen.save(isFinal, this::moved, stored -> ended(number, stored));
+        look(number, frozen.moved(), 0);
+        frozen.save(isFinal, progress, stored -> ended(number, stored));
     }
 
-    private void moved(long more) {
-        bytes.addAndGet(more);
-        hasMoved.set(true);
-        progress.accept(more);
-    }
-
-    private void look(int number, int silent) {
+    private void look(int number, long seen, int silent) {
         process.after(PAUSE, () -> {
             if (isDone || number != tries || !hasTime()) {
                 return;
             }
-            if (silent < SILENT + 2 * Math.min(BUFFERED_MIB, bytes.get() >> 20)) {
-                look(number, hasMoved.getAndSet(false) ? 0 : silent + 1);
+            long moved = frozen.moved();
+            if (silent < SILENT + 2 * Math.min(BUFFERED_MIB, moved >> 20)) {
+                look(number, moved, moved == seen ? silent + 1 : 0);
             } else if (frozen.mayOverlap()) {
                 begin();
             }

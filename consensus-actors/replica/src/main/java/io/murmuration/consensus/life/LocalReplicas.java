@@ -20,6 +20,11 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         /** Stores it in the arbiter. Passes null if that fails. */
         void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then);
 
+        /** Returns about how many bytes all tries have written and read. Any progress raises it. */
+        default long moved() {
+            return 0;
+        }
+
         /** Returns whether the last try has failed for a reason that may pass, as in a failover. */
         default boolean mayRepeat() {
             return true;

@@ -14,13 +14,12 @@ import org.junit.jupiter.api.Test;
 
 class LastBackupTest {
 
-    private record Try(LongConsumer progress, Consumer<StoredBackup> then) {}
-
     private final StoredBackup stored = proxy(StoredBackup.class, (self, method, arguments) -> null);
     private final List<Runnable> timers = new ArrayList<>();
-    private final List<Try> tries = new ArrayList<>();
+    private final List<Consumer<StoredBackup>> tries = new ArrayList<>();
     private final List<Boolean> outcomes = new ArrayList<>();
     private long nowNanos;
+    private long moved;
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
@@ -32,7 +31,17 @@ class LastBackupTest {
                 NodeProcess.class,
                 (self, method, arguments) ->
                         method.getName().equals("after") ? timers.add((Runnable) arguments[1]) : (Object) nowNanos);
-        LocalReplicas.Frozen frozen = (isFinal, progress, then) -> tries.add(new Try(progress, then));
+        LocalReplicas.Frozen frozen = new LocalReplicas.Frozen() {
+            @Override
+            public void save(boolean isFinal, LongConsumer progress, Consumer<StoredBackup> then) {
+                tries.add(then);
+            }
+
+            @Override
+            public long moved() {
+                return moved;
+            }
+        };
         new LastBackup(process, frozen, true, Duration.ofSeconds(24).toNanos(), bytes -> {})
                 .store(backup -> outcomes.add(backup != null));
     }
@@ -51,8 +60,8 @@ class LastBackupTest {
         pass(10);
         assertThat(tries).hasSize(2);
 
-        tries.get(1).then().accept(stored);
-        tries.get(0).then().accept(stored);
+        tries.get(1).accept(stored);
+        tries.get(0).accept(stored);
         pass(10);
 
         assertThat(outcomes).containsExactly(true);
@@ -63,7 +72,7 @@ class LastBackupTest {
     void oneThatMakesProgressStaysAlone() {
         for (int step = 0; step < 8; step++) {
             pass(5);
-            tries.get(0).progress().accept(0);
+            moved++;
         }
 
         assertThat(tries).hasSize(1);
@@ -72,10 +81,10 @@ class LastBackupTest {
     @Test
     void aSlowTryStillCountsWhenTheLaterOnesHaveFailed() {
         pass(30);
-        tries.subList(1, tries.size()).forEach(each -> each.then().accept(null));
+        tries.subList(1, tries.size()).forEach(each -> each.accept(null));
         assertThat(outcomes).isEmpty();
 
-        tries.get(0).then().accept(stored);
+        tries.get(0).accept(stored);
 
         assertThat(outcomes).containsExactly(true);
     }
@@ -84,7 +93,7 @@ class LastBackupTest {
     void failuresAreRepeatedUntilTheTimeIsUp() {
         for (int second = 0; second <= 24; second++) {
             assertThat(outcomes).isEmpty();
-            tries.get(second).then().accept(null);
+            tries.get(second).accept(null);
             pass(1);
         }
 

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -230,17 +231,24 @@ record ActorReplicas(
             if (last == null) {
                 refused.accept(String.valueOf(failure.getMessage()));
             } else {
-                then.accept(new FrozenState(new RepeatableBackup(last), arbiter));
+                then.accept(new FrozenState(new RepeatableBackup(last), arbiter, new AtomicLong()));
             }
         }));
     }
 
     private record FrozenState(
-            RepeatableBackup last, @Nullable ArbiterClient arbiter) implements Frozen {
+            RepeatableBackup last, @Nullable ArbiterClient arbiter, AtomicLong bytes) implements Frozen {
 
         @Override
         public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
-            Objects.requireNonNull(arbiter).saveLast(last.fromStart(), isFinal, progress, then);
+            // An arbiter reports no bytes for those that it sends from its buffer.
+            LongConsumer count = more -> bytes.addAndGet(Math.max(1, more));
+            Objects.requireNonNull(arbiter).saveLast(last.fromStart(), isFinal, count.andThen(progress), then);
+        }
+
+        @Override
+        public long moved() {
+            return bytes.get();
         }
 
         @Override
