@@ -13,25 +13,13 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.StringJoiner;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs statements, each as a transaction of its own, and creates the tables that they miss. */
 final class Database {
-
-    @FunctionalInterface
-    interface Source {
-        Connection connect() throws SQLException;
-    }
 
     @FunctionalInterface
     interface Row<T> {
@@ -60,12 +48,6 @@ final class Database {
 
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
-    private static final int LOGINS = 1_000;
-
-    /** For how long a login is tried at one host alone, and at one that has been silent. */
-    private static final long HEAD_START_MILLIS = 3_000;
-
-    private static final long SILENT_HEAD_START_MILLIS = 200;
     private static final int MAPS_SECONDS = 2;
     private static final String UNCONFIRMED = "a write is not confirmed: ";
 
@@ -81,20 +63,16 @@ final class Database {
 
     private final String shown;
     private final Secrets secrets;
-    private final List<Source> hosts;
-    private final Semaphore logins = new Semaphore(LOGINS);
+    private final Connector connector;
 
-    /** The places of the hosts that were too slow for a login, and have taken none since. */
-    private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
-
-    Database(String url, Source source) {
-        this(url, List.of(source));
-    }
-
-    Database(String url, List<Source> hosts) {
+    Database(String url, Connector connector) {
         this.shown = Arbiters.shown(url);
         this.secrets = new Secrets(url);
-        this.hosts = hosts;
+        this.connector = connector;
+    }
+
+    void hurry() {
+        connector.hurry();
     }
 
     /** Returns a session that connects when it is used. */
@@ -119,98 +97,6 @@ final class Database {
         return isFull
                 ? new Full("the arbiter " + shown + " is full (" + secrets.text(e) + "): give the database more space")
                 : failure(secrets.text(e));
-    }
-
-    /**
-     * A {@code DataSource} may wait for ever, so each login runs on a thread that can be left
-     * behind. A host that is slow gets the next one beside it: a driver would wait for a host that
-     * has gone, in each of the many logins of a backup. Each login begins with the first host,
-     * since a later one may be a former primary that answers and confirms no write.
-     */
-    private Connection logIn() throws SQLException {
-        CompletableFuture<Connection> login = new CompletableFuture<>();
-        List<Thread> threads = new ArrayList<>();
-        List<CompletableFuture<Void>> tries = new ArrayList<>();
-        while (tries.size() < hosts.size() && !login.isDone()) {
-            if (!logins.tryAcquire()) {
-                login.completeExceptionally(new SQLTimeoutException(
-                        LOGINS + " logins have not returned: give the DataSource a login timeout"));
-                break;
-            }
-            int place = tries.size();
-            CompletableFuture<Void> ended = new CompletableFuture<>();
-            Thread thread = new Thread(() -> connect(place, login, ended), "murmuration-arbiter-login");
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
-            tries.add(ended);
-            long millis = silent.contains(place) ? SILENT_HEAD_START_MILLIS : HEAD_START_MILLIS;
-            boolean hasEnded = CompletableFuture.anyOf(login, ended)
-                    .handle((any, failure) -> true)
-                    .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                    .join();
-            if (!hasEnded) {
-                silent.add(place);
-            }
-        }
-        var unused = CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
-                .exceptionally(failure -> {
-                    login.completeExceptionally(failure);
-                    return null;
-                });
-        try {
-            // With the head start, a driver's own limit comes first. It says more.
-            return login.orTimeout(RECORD_SECONDS - 1L, TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            threads.forEach(Thread::interrupt);
-            if (tries.size() > 1) {
-                throw new SQLException(reasons(tries), e);
-            } else if (e.getCause() instanceof TimeoutException) {
-                throw new SQLTimeoutException("the login has got no answer", e);
-            }
-            throw e.getCause() instanceof SQLException failure
-                    ? failure
-                    : new SQLException(String.valueOf(e.getCause()), e);
-        }
-    }
-
-    private static String reasons(List<CompletableFuture<Void>> tries) {
-        StringJoiner all = new StringJoiner("; ");
-        for (int place = 0; place < tries.size(); place++) {
-            Throwable failure =
-                    tries.get(place).handle((none, thrown) -> thrown).getNow(null);
-            all.add("host " + (place + 1) + ": " + (failure == null ? "no answer" : failure.getMessage()));
-        }
-        return all.toString();
-    }
-
-    private void connect(int place, CompletableFuture<Connection> login, CompletableFuture<Void> ended) {
-        try {
-            Connection connection = hosts.get(place).connect();
-            boolean isTaken = false;
-            try {
-                if (hosts.size() > 1) {
-                    requirePrimary(connection);
-                }
-                silent.remove(place);
-                isTaken = login.complete(connection);
-            } finally {
-                if (!isTaken) {
-                    connection.close();
-                }
-            }
-            ended.complete(null);
-        } catch (SQLException | RuntimeException | LinkageError e) {
-            ended.completeExceptionally(e);
-        } finally {
-            logins.release();
-        }
-    }
-
-    private static void requirePrimary(Connection connection) throws SQLException {
-        if (Dialect.of(connection).isStandby(connection)) {
-            throw new SQLException("the server is a standby or read-only, and only the primary has the present state");
-        }
     }
 
     private static String stateOf(Exception e) {
@@ -338,7 +224,7 @@ final class Database {
             Dialect dialect = Dialect.of(connection);
             if (isRecordInMariaDb(connection)) {
                 // The server would take the write of some users, and then differ from its primary.
-                requirePrimary(connection);
+                Connector.requirePrimary(connection);
             }
             try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
                 long began = System.nanoTime();
@@ -389,7 +275,7 @@ final class Database {
                     T result = work.with(connection);
                     // A switchover leaves connections open, and some users may still write.
                     if (isRecordInMariaDb(connection)) {
-                        requirePrimary(connection);
+                        Connector.requirePrimary(connection);
                     }
                     return result;
                 } catch (SQLException | RuntimeException e) {
@@ -412,7 +298,7 @@ final class Database {
         }
 
         private Connection connect() throws SQLException {
-            Connection connection = logIn();
+            Connection connection = connector.logIn();
             open = connection;
             formerTimeoutMillis = -1;
             formerAutoCommit = connection.getAutoCommit();
@@ -423,7 +309,7 @@ final class Database {
                 formerTimeoutMillis = -1;
             }
             connection.setAutoCommit(true);
-            requirePrimary(connection);
+            Connector.requirePrimary(connection);
             return connection;
         }
 

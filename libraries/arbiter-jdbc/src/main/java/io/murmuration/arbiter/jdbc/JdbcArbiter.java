@@ -113,6 +113,11 @@ final class JdbcArbiter implements Arbiter {
         }
     }
 
+    @Override
+    public void hurry() {
+        database.hurry();
+    }
+
     /** A call that is under way closes the connection when it ends. */
     @Override
     public void close() {

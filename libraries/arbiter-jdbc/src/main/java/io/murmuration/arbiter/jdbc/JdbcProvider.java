@@ -36,7 +36,7 @@ public final class JdbcProvider implements ArbiterProvider {
     @Override
     public Arbiter open(String url, ActorSystem<?> system) {
         return url.equals(Arbiters.DATA_SOURCE)
-                ? new JdbcArbiter(new Database(url, () -> ArbiterDataSource.connect(system)))
+                ? new JdbcArbiter(new Database(url, Connector.atPool(() -> ArbiterDataSource.connect(system))))
                 : open(url);
     }
 
@@ -46,11 +46,10 @@ public final class JdbcProvider implements ArbiterProvider {
                     + POSTGRESQL + "//HOST:PORT/DATABASE?user=NAME&password=SECRET");
         }
         Driver driver = driverOf(url);
-        return new JdbcArbiter(new Database(
-                url,
-                ofEachHost(url).stream()
-                        .<Database.Source>map(one -> () -> connect(driver, one))
-                        .toList()));
+        List<Connector.Source> hosts = ofEachHost(url).stream()
+                .<Connector.Source>map(one -> () -> connect(driver, one))
+                .toList();
+        return new JdbcArbiter(new Database(url, Connector.atHosts(hosts)));
     }
 
     /** Returns a URL for each host of a plain list. In other forms, the driver chooses the host. */

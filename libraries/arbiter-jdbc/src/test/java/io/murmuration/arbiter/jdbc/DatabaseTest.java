@@ -46,14 +46,15 @@ class DatabaseTest {
     @Test
     void eachLoginBeginsWithTheFirstHostAndGivesTheReasonOfEach() {
         List<String> asked = new CopyOnWriteArrayList<>();
-        List<Database.Source> hosts = Stream.of("refused", "wrong password")
-                .<Database.Source>map(reason -> () -> {
+        List<Connector.Source> hosts = Stream.of("refused", "wrong password")
+                .<Connector.Source>map(reason -> () -> {
                     asked.add(reason);
                     throw new SQLException(reason);
                 })
                 .toList();
 
-        try (Database.Session session = new Database("datasource", hosts).session(Database.RECORD_SECONDS)) {
+        try (Database.Session session =
+                new Database("datasource", Connector.atHosts(hosts)).session(Database.RECORD_SECONDS)) {
             for (int login = 0; login < 2; login++) {
                 assertThatIOException()
                         .isThrownBy(() -> session.update(""))
@@ -67,15 +68,16 @@ class DatabaseTest {
     void aLoginThatNeverReturnsIsLeftBehindAndTheNextOneIsTried() {
         Semaphore answers = new Semaphore(0);
         AtomicInteger logins = new AtomicInteger();
-        Database database = new Database("datasource", () -> {
+        Database database = new Database("datasource", Connector.atPool(() -> {
             if (logins.incrementAndGet() == 1) {
                 answers.acquireUninterruptibly();
             }
             throw new SQLException("the second login is refused");
-        });
+        }));
 
         try (Database.Session session = database.session(Database.RECORD_SECONDS)) {
             assertThatIOException().isThrownBy(() -> session.update("")).withMessageContaining("has got no answer");
+            assertThat(logins).as("requests of a node that does not stop").hasValue(1);
             assertThatIOException().isThrownBy(() -> session.update("")).withMessageContaining("the second login");
         } finally {
             answers.release();

@@ -33,9 +33,9 @@ class JdbcProviderTest {
             datasource | no driver for jdbc:h2:shop;PASSWORD=HID | no driver for jdbc:h2:shop
             """)
     void whatADriverQuotesOfAPasswordIsTakenOut(String url, String said, String shown) {
-        JdbcArbiter arbiter = new JdbcArbiter(new Database(url, () -> {
+        JdbcArbiter arbiter = new JdbcArbiter(new Database(url, Connector.atPool(() -> {
             throw new SQLException("no connection", new IllegalStateException(said));
-        }));
+        })));
 
         assertThatIOException()
                 .isThrownBy(() -> arbiter.read("r"))

@@ -15,6 +15,7 @@ final class Relay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> vanished = ConcurrentHashMap.newKeySet();
     private final AtomicLong answerBytes = new AtomicLong(Long.MAX_VALUE);
     private volatile CompletableFuture<Boolean> flowing = CompletableFuture.completedFuture(true);
     private volatile boolean cut;
@@ -42,6 +43,11 @@ final class Relay implements AutoCloseable {
     /** Keeps what is sent, until {@link #heal} delivers it. */
     void stall() {
         flowing = new CompletableFuture<>();
+    }
+
+    /** Lets the open connections fall silent for good, as if their host had lost its power. */
+    void vanish() {
+        vanished.addAll(open);
     }
 
     void heal() {
@@ -90,7 +96,7 @@ final class Relay implements AutoCloseable {
             to.setTcpNoDelay(true);
             int read = from.getInputStream().read(buffer);
             while (read >= 0 && flowing.join() && (!answers || answerBytes.addAndGet(-read) >= 0)) {
-                to.getOutputStream().write(buffer, 0, read);
+                to.getOutputStream().write(buffer, 0, vanished.contains(to) ? 0 : read);
                 read = from.getInputStream().read(buffer);
             }
             to.shutdownOutput();

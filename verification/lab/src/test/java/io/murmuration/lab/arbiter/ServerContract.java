@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** What an arbiter behind a network does, too. */
 abstract class ServerContract extends ArbiterContract {
 
-    private Relay relay;
+    Relay relay;
 
     abstract int port();
 

@@ -3,6 +3,7 @@ package io.murmuration.lab.arbiter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -33,6 +34,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The further tests of an arbiter in a SQL database. */
 abstract class SqlContract extends ServerContract {
@@ -248,6 +251,32 @@ abstract class SqlContract extends ServerContract {
             assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
             assertThat(textOf("r")).isEqualTo("b");
             assertThat(contentOf("f")).containsExactly(7);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30000, 5000", "1000, 1000"})
+    void aNodeThatStopsDoesNotWaitUntilAPoolHasCheckedEachConnectionToAVanishedServer(int waits, int checks)
+            throws Exception {
+        try (HikariDataSource pool = pool(20);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pool.setJdbcUrl(url(relay.port(), "test"));
+            pooled.list("");
+            // The pool checks only a connection that has been idle for half a second.
+            await().atMost(Duration.ofSeconds(60))
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 20);
+            pool.getHikariConfigMXBean().setConnectionTimeout(waits);
+            pool.getHikariConfigMXBean().setValidationTimeout(checks);
+            relay.vanish();
+
+            pooled.hurry();
+            // A stop repeats a backup that has failed.
+            for (int tries = 0; tries < 5 && count("murmuration_files") == 0; tries++) {
+                catchThrowable(() -> pooled.put("f", out -> out.write(7)));
+            }
+
+            assertThat(count("murmuration_files WHERE chunks = 1")).isOne();
         }
     }
 

@@ -72,6 +72,9 @@ public interface Arbiter extends AutoCloseable {
     /** Returns where a file is, for messages. */
     String locate(String file);
 
+    /** Notes that the node stops, so that a prompt answer matters more than the load it causes. */
+    default void hurry() {}
+
     @Override
     void close();
 }

@@ -258,6 +258,7 @@ final class ArbiterClient implements ArbiterCalls {
     void saveLast(Backup last, boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
         if (++triesOfLast == 1) {
             recordedBeforeLast = recorded();
+            arbiter.hurry();
             if (isFinal) {
                 LOG.info(
                         "writing the final backup, which is lost if this process ends first: revision={}",

@@ -1,0 +1,189 @@
+package io.murmuration.arbiter.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Gets connections to the primary of a database. A {@code DataSource} may wait for ever, so each
+ * request runs on a thread that can be left behind.
+ */
+final class Connector {
+
+    /** One host, or the pool of the application. */
+    @FunctionalInterface
+    interface Source {
+        Connection connect() throws SQLException;
+    }
+
+    private static final int MOST_REQUESTS = 1_000;
+
+    /** So many requests wait at a slow pool while the node stops. */
+    private static final int REQUESTS_IN_A_HURRY = 64;
+
+    /** For how long a login is tried at one host alone, and at one that has been silent. */
+    private static final long HEAD_START_MILLIS = 3_000;
+
+    private static final long SILENT_HEAD_START_MILLIS = 200;
+
+    private final List<Source> hosts;
+    private final boolean isPool;
+
+    /** The requests that have not returned. */
+    private final AtomicInteger requests = new AtomicInteger();
+
+    /** The places of the hosts that were too slow for a login, and have taken none since. */
+    private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isInAHurry;
+
+    private Connector(List<Source> hosts, boolean isPool) {
+        this.hosts = hosts;
+        this.isPool = isPool;
+    }
+
+    static Connector atHosts(List<Source> hosts) {
+        return new Connector(hosts, false);
+    }
+
+    static Connector atPool(Source pool) {
+        return new Connector(List.of(pool), true);
+    }
+
+    /**
+     * Has a slow pool asked many times at once from now on. After its server has vanished, a pool
+     * spends seconds on the check of each idle connection, one after another for each request. Only
+     * a stop cannot wait for that. At other times, the requests could burden a slow database.
+     */
+    void hurry() {
+        isInAHurry = isPool;
+    }
+
+    /**
+     * A host that is slow gets the next one beside it: a driver would wait for a host that has
+     * gone, in each of the many logins of a backup. Each login begins with the first host, since a
+     * later one may be a former primary that answers and confirms no write.
+     */
+    Connection logIn() throws SQLException {
+        Login login = new Login();
+        List<CompletableFuture<Void>> tries = new ArrayList<>();
+        while (tries.size() < hosts.size() && !login.result.isDone()) {
+            int place = tries.size();
+            long began = System.nanoTime();
+            tries.add(login.request(place));
+            if (!login.endsInHeadStart(place, tries.get(place))) {
+                silent.add(place);
+            }
+            // A pool with short limits of its own gives up within the head start.
+            boolean isSlow = System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(SILENT_HEAD_START_MILLIS);
+            if (isInAHurry && isSlow && !login.result.isDone()) {
+                for (int more = REQUESTS_IN_A_HURRY - requests.get(); more > 0; more--) {
+                    var unused = login.request(place);
+                }
+            }
+        }
+        return login.await(tries);
+    }
+
+    static void requirePrimary(Connection connection) throws SQLException {
+        if (Dialect.of(connection).isStandby(connection)) {
+            throw new SQLException("the server is a standby or read-only, and only the primary has the present state");
+        }
+    }
+
+    /** The requests for one connection. The first that gets one counts. */
+    private final class Login {
+
+        private final CompletableFuture<Connection> result = new CompletableFuture<>();
+        private final List<Thread> threads = new ArrayList<>();
+
+        CompletableFuture<Void> request(int place) {
+            if (requests.incrementAndGet() > MOST_REQUESTS) {
+                requests.decrementAndGet();
+                return CompletableFuture.failedFuture(new SQLTimeoutException(
+                        MOST_REQUESTS + " logins have not returned: give the DataSource a login timeout"));
+            }
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            Thread thread = new Thread(() -> connect(place, ended), "murmuration-arbiter-login");
+            thread.setDaemon(true);
+            thread.start();
+            threads.add(thread);
+            return ended;
+        }
+
+        private void connect(int place, CompletableFuture<Void> ended) {
+            try {
+                Connection connection = hosts.get(place).connect();
+                boolean isTaken = false;
+                try {
+                    if (hosts.size() > 1) {
+                        requirePrimary(connection);
+                    }
+                    silent.remove(place);
+                    isTaken = result.complete(connection);
+                } finally {
+                    if (!isTaken) {
+                        connection.close();
+                    }
+                }
+                ended.complete(null);
+            } catch (SQLException | RuntimeException | LinkageError e) {
+                ended.completeExceptionally(e);
+            } finally {
+                requests.decrementAndGet();
+            }
+        }
+
+        boolean endsInHeadStart(int place, CompletableFuture<Void> request) {
+            long millis = silent.contains(place) ? SILENT_HEAD_START_MILLIS : HEAD_START_MILLIS;
+            return CompletableFuture.anyOf(result, request)
+                    .handle((any, failure) -> true)
+                    .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+
+        /** @param tries the first request to each host */
+        Connection await(List<CompletableFuture<Void>> tries) throws SQLException {
+            var unused = CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
+                    .exceptionally(failure -> {
+                        result.completeExceptionally(failure);
+                        return null;
+                    });
+            try {
+                // With the head start, a driver's own limit comes first. It says more.
+                return result.orTimeout(Database.RECORD_SECONDS - 1L, TimeUnit.SECONDS)
+                        .join();
+            } catch (CompletionException e) {
+                threads.forEach(Thread::interrupt);
+                if (tries.size() > 1) {
+                    throw new SQLException(reasons(tries), e);
+                } else if (e.getCause() instanceof TimeoutException) {
+                    throw new SQLTimeoutException("the login has got no answer", e);
+                }
+                throw e.getCause() instanceof SQLException failure
+                        ? failure
+                        : new SQLException(String.valueOf(e.getCause()), e);
+            }
+        }
+    }
+
+    private static String reasons(List<CompletableFuture<Void>> tries) {
+        StringJoiner all = new StringJoiner("; ");
+        for (int place = 0; place < tries.size(); place++) {
+            Throwable failure =
+                    tries.get(place).handle((none, thrown) -> thrown).getNow(null);
+            all.add("host " + (place + 1) + ": " + (failure == null ? "no answer" : failure.getMessage()));
+        }
+        return all.toString();
+    }
+}
