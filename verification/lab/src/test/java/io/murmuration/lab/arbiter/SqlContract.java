@@ -255,8 +255,8 @@ abstract class SqlContract extends ServerContract {
     }
 
     @ParameterizedTest
-    @CsvSource({"30000, 5000", "1000, 1000"})
-    void aNodeThatStopsDoesNotWaitUntilAPoolHasCheckedEachConnectionToAVanishedServer(int waits, int checks)
+    @CsvSource({"30000, 5000, 2", "1000, 1000, 5"})
+    void aNodeThatStopsDoesNotWaitUntilAPoolHasCheckedEachConnectionToAVanishedServer(int waits, int checks, int tries)
             throws Exception {
         try (HikariDataSource pool = pool(20);
                 Arbiter pooled = Arbiters.open("datasource", system)) {
@@ -272,7 +272,7 @@ abstract class SqlContract extends ServerContract {
 
             pooled.hurry();
             // A stop repeats a backup that has failed.
-            for (int tries = 0; tries < 5 && count("murmuration_files") == 0; tries++) {
+            for (int left = tries; left > 0 && count("murmuration_files") == 0; left--) {
                 catchThrowable(() -> pooled.put("f", out -> out.write(7)));
             }
 
