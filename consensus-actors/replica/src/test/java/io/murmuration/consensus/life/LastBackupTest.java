@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LastBackupTest {
 
@@ -76,6 +78,33 @@ class LastBackupTest {
         }
 
         assertThat(tries).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeBackupThatFailsOrFallsSilentLateIsTriedAgain(boolean fails) {
+        for (int second = 0; second < 60; second++) {
+            moved += 1 << 20;
+            pass(1);
+        }
+        if (fails) {
+            tries.get(0).accept(null);
+        }
+        pass(fails ? 1 : 15);
+
+        assertThat(tries).hasSize(2);
+    }
+
+    @Test
+    void triesThatAlwaysFailAtTheSamePlaceEnd() {
+        for (int number = 0; outcomes.isEmpty() && number < 20; number++) {
+            moved += 1 << 20;
+            pass(1);
+            tries.get(number).accept(null);
+            pass(1);
+        }
+
+        assertThat(outcomes).containsExactly(false);
     }
 
     @Test
