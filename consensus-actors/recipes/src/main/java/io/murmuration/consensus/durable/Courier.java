@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An item may end the process that handles it, and then would end that of each next holder of
  * the slot. So one that the former holder may have been handling is <em>on trial</em>: a failure is
  * stored before its delivery, and taken back if it only has to wait. {@link Trials} keeps it apart
- * from other such items.
+ * from other such items, and remembers the failure if that cannot be taken back.
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
@@ -65,11 +65,8 @@ public final class Courier {
         /** Answered by {@link #written} or {@link #failed}. */
         void write(Step step);
 
-        /** Calls {@link Trials#begin} for this node. */
-        boolean beginTrial(Object trial, int failures, long nowMillis);
-
-        /** Calls {@link Trials#end} for this node. */
-        void endTrial(Object trial);
+        /** Returns those of this process. */
+        Trials trials();
 
         /** An item has failed for the last time. */
         void gaveUp(String id, Item item, String why);
@@ -367,7 +364,8 @@ public final class Courier {
         if (batch.nextMillis() > nowMillis) {
             visit.laterMillis = Math.min(visit.laterMillis, batch.nextMillis());
         }
-        visit.items.addAll(batch.items());
+        Target entity = targets.apply(id);
+        batch.items().forEach(item -> visit.items.add(effects.trials().corrected(entity, item)));
         Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
         if (alive != null && alive.runs) {
             visit.deliveredMillis = nowMillis;
@@ -407,7 +405,7 @@ public final class Courier {
     private void leaveRoom(Visit visit) {
         if (visit.takesRoom) {
             visit.takesRoom = false;
-            effects.endTrial(visit);
+            effects.trials().end(visit);
         }
     }
 
@@ -427,12 +425,13 @@ public final class Courier {
         int failures = item.value().progress().failures();
         if (item.hasNoTryLeft()) {
             fail(visit, item, ENDS_NODES, nowMillis);
-        } else if (failures > 0 && !effects.beginTrial(visit, failures, nowMillis)) {
+        } else if (failures > 0 && !effects.trials().begin(visit, failures, nowMillis)) {
             visit.heldDepth = Pending.Source.DEEPEST;
             postpone(visit, "it has failed before, and waits while others that have failed are tried", nowMillis);
         } else {
             visit.takesRoom = failures > 0;
             visit.trial = Trial.OPENING;
+            effects.trials().advance(targets.apply(visit.id), item);
             write(visit, item.tried());
         }
     }
@@ -450,6 +449,13 @@ public final class Courier {
         Visit visit = visitOf(id);
         visit.trial = Trial.NONE;
         visit.takesRoom = false;
+        settleTrial(visit);
+    }
+
+    private void settleTrial(Visit visit) {
+        if (visit.item != null) {
+            effects.trials().settle(targets.apply(visit.id), visit.item);
+        }
     }
 
     /** The slot has stopped in good order, which is no failure of the items that are on trial. */
@@ -513,7 +519,10 @@ public final class Courier {
             return;
         }
         switch (ending.kind()) {
-            case SETTLED -> settled(visit, nowMillis);
+            case SETTLED -> {
+                settleTrial(visit);
+                settled(visit, nowMillis);
+            }
             case HANDLED -> write(visit, item.handled(deliveredMillis));
             case GONE -> lookAgain(visit, nowMillis);
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
@@ -552,8 +561,17 @@ public final class Courier {
         proceed(visit, nowMillis);
     }
 
+    /** Takes the answer to a write and goes no further, as the slot stops. */
+    public void writtenLast(String id, EntityCommand.Result result) {
+        Visit visit = visitOf(id);
+        if (result.verdict() == EntityCommand.Verdict.DONE && visit.trial != Trial.OPENING) {
+            settleTrial(visit);
+        }
+    }
+
     /** Takes the answer to a write. */
     public void written(String id, EntityCommand.Result result, long nowMillis) {
+        writtenLast(id, result);
         Visit visit = visitOf(id);
         Item item = Objects.requireNonNull(visit.item);
         String error = visit.error;

@@ -68,6 +68,12 @@ public record Item(Bytes name, long revision, Pending value) {
         return with(new Pending.Progress(before.dueMillis(), before.tickMillis(), before.failures() + 1));
     }
 
+    Item withFailures(int failures) {
+        Pending.Progress before = value.progress();
+        Pending.Progress next = new Pending.Progress(before.dueMillis(), before.tickMillis(), failures);
+        return new Item(name, revision, value.with(next, value.error()));
+    }
+
     /** Takes that back. */
     Step.Settlement untried() {
         return with(value.progress());

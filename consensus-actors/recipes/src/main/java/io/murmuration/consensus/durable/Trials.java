@@ -1,5 +1,6 @@
 package io.murmuration.consensus.durable;
 
+import io.murmuration.consensus.api.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -8,7 +9,10 @@ import java.util.Map;
  * ends, each of them has failed. So the more often one has failed, the fewer others are tried
  * beside it, and in its last two tries none that has failed before.
  *
- * <p>Pure and single-threaded; times are those of the wall clock.
+ * <p>It also remembers the failures that this process has stored in advance and not taken back, as
+ * in an outage. The process has survived those, so they do not count when it meets the item again.
+ *
+ * <p>Pure, and shared by the threads of all slots; times are those of the wall clock.
  */
 public final class Trials {
 
@@ -19,7 +23,20 @@ public final class Trials {
 
     private record Share(int room, long sinceMillis) {}
 
+    /** The oldest are forgotten beyond that, and count as failures. */
+    private static final int MOST_ADVANCES = 10_000;
+
+    private record Key(String type, String id, Bytes name) {
+
+        Key(Target entity, Item item) {
+            this(entity.type(), entity.id(), item.name());
+        }
+    }
+
     private final Map<Object, Share> open = new LinkedHashMap<>();
+
+    /** The progress of each item before this process has added a failure in advance. */
+    private final Map<Key, Pending.Progress> advances = new LinkedHashMap<>();
 
     /**
      * Begins a trial, or returns false if it has to wait.
@@ -27,7 +44,7 @@ public final class Trials {
      * @param trial any object that stands for it
      * @param failures of its item; at least 1
      */
-    public boolean begin(Object trial, int failures, long nowMillis) {
+    synchronized boolean begin(Object trial, int failures, long nowMillis) {
         open.values().removeIf(share -> Math.abs(nowMillis - share.sinceMillis()) >= PATIENCE_MILLIS);
         int room = switch (failures) {
             case 1 -> 1;
@@ -41,7 +58,33 @@ public final class Trials {
         return true;
     }
 
-    public void end(Object trial) {
+    synchronized void end(Object trial) {
         open.remove(trial);
+    }
+
+    /** This process is about to store a failure of an item in advance. */
+    synchronized void advance(Target entity, Item item) {
+        Key key = new Key(entity, item);
+        advances.remove(key);
+        advances.put(key, item.value().progress());
+        if (advances.size() > MOST_ADVANCES) {
+            advances.remove(advances.keySet().iterator().next());
+        }
+    }
+
+    /** What the store has about an item is true. */
+    synchronized void settle(Target entity, Item item) {
+        if (!advances.isEmpty()) {
+            advances.remove(new Key(entity, item));
+        }
+    }
+
+    /** Returns a stored item without the failure that this process has survived. */
+    synchronized Item corrected(Target entity, Item item) {
+        Pending.Progress before = advances.isEmpty() ? null : advances.get(new Key(entity, item));
+        Pending.Progress stored = item.value().progress();
+        return before != null && before.tickMillis() == stored.tickMillis() && before.failures() < stored.failures()
+                ? item.withFailures(stored.failures() - 1)
+                : item;
     }
 }

@@ -115,13 +115,8 @@ class CourierTest implements Courier.Effects {
     public void keep(String id, boolean isKept) {}
 
     @Override
-    public boolean beginTrial(Object trial, int failures, long nowMillis) {
-        return trials.begin(trial, failures, nowMillis);
-    }
-
-    @Override
-    public void endTrial(Object trial) {
-        trials.end(trial);
+    public Trials trials() {
+        return trials;
     }
 
     @Override

@@ -60,6 +60,49 @@ class TrialsTest {
         assertThat(setAside).contains(FATAL);
     }
 
+    @Test
+    void outagesThatEndEachRunOfItsSlotSetNoMessageAside() {
+        stored.put("slow", new Item(EntityKeys.message(0), 1, Pending.of(MESSAGE)));
+        List<Trials> processes = List.of(new Trials(), new Trials(), new Trials());
+        for (int run = 0; run < 30; run++) {
+            Slot slot = new Slot(processes.get(run % 7 % 3), "slow", MINUTE);
+            runFor(slot, 10_000);
+            slot.isCutOff = true;
+            slot.courier.stop();
+        }
+        runFor(new Slot(processes.get(0), "slow", MINUTE), 2 * MINUTE);
+
+        assertThat(stored).isEmpty();
+        assertThat(setAside).isEmpty();
+    }
+
+    @Test
+    void aFatalMessageIsSetAsideAlthoughOneProcessAlwaysHandsItBackInTime() {
+        stored.put(FATAL, new Item(EntityKeys.message(0), 1, Pending.of(MESSAGE)));
+        Trials standIn = new Trials();
+        for (int crashes = 0; crashes <= Item.MAX_FAILURES && setAside.isEmpty(); crashes++) {
+            runFor(new Slot(new Trials(), FATAL, 0), MINUTE);
+            Slot slot = new Slot(standIn, FATAL, 0);
+            runFor(slot, 10_000);
+            slot.courier.stop();
+            if (setAside.isEmpty()) {
+                slot.courier.writtenLast(FATAL, new EntityCommand.Result(revision, EntityCommand.Verdict.DONE, 0));
+            }
+        }
+
+        assertThat(setAside).containsExactly(FATAL);
+    }
+
+    private void runFor(Slot slot, long millis) {
+        tasks.clear();
+        slot.start();
+        for (long end = now + millis; !tasks.isEmpty() && tasks.element().millis() < end; ) {
+            Task task = tasks.remove();
+            now = task.millis();
+            task.work().run();
+        }
+    }
+
     private void after(long millis, Runnable work) {
         tasks.add(new Task(now + millis, work));
     }
@@ -72,6 +115,8 @@ class TrialsTest {
         private final long slowMillis;
         private final Courier courier =
                 new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, now, this);
+
+        private boolean isCutOff;
 
         Slot(Trials trials, String own, long slowMillis) {
             this.trials = trials;
@@ -99,6 +144,9 @@ class TrialsTest {
 
         @Override
         public void write(Step step) {
+            if (isCutOff) {
+                return;
+            }
             Item item = stored.remove(own);
             Pending.Progress next = step.settlement().next();
             var result = new EntityCommand.Result(++revision, EntityCommand.Verdict.DONE, 0);
@@ -120,13 +168,8 @@ class TrialsTest {
         }
 
         @Override
-        public boolean beginTrial(Object trial, int failures, long nowMillis) {
-            return trials.begin(trial, failures, nowMillis);
-        }
-
-        @Override
-        public void endTrial(Object trial) {
-            trials.end(trial);
+        public Trials trials() {
+            return trials;
         }
 
         @Override

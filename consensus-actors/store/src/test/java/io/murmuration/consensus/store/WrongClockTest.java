@@ -19,6 +19,7 @@ import io.murmuration.consensus.durable.Payload;
 import io.murmuration.consensus.durable.Pending;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.durable.Target;
+import io.murmuration.consensus.durable.Trials;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.lock.LockMessages;
 import io.murmuration.consensus.machine.Applied;
@@ -37,6 +38,7 @@ class WrongClockTest implements Courier.Effects {
     private static final Target ANN = new Target("cart", 1, 0, "ann");
     private static final Payload MESSAGE = new Payload(1, "", "", Bytes.EMPTY);
 
+    private final Trials trials = new Trials();
     private final Store store = Stores.fresh();
     private final Compare guard = Compare.leads(
             "slot",
@@ -152,12 +154,9 @@ class WrongClockTest implements Courier.Effects {
     public void keep(String id, boolean isKept) {}
 
     @Override
-    public boolean beginTrial(Object trial, int failed, long nowMillis) {
-        return true;
+    public Trials trials() {
+        return trials;
     }
-
-    @Override
-    public void endTrial(Object trial) {}
 
     @Override
     public void gaveUp(String id, Item item, String why) {}

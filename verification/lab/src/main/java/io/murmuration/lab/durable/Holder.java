@@ -251,13 +251,8 @@ final class Holder implements Courier.Effects {
     }
 
     @Override
-    public boolean beginTrial(Object trial, int failures, long nowMillis) {
-        return trials.begin(trial, failures, nowMillis);
-    }
-
-    @Override
-    public void endTrial(Object trial) {
-        trials.end(trial);
+    public Trials trials() {
+        return trials;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.murmuration.consensus.durable.Payload;
 import io.murmuration.consensus.durable.Pending;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.durable.Target;
+import io.murmuration.consensus.durable.Trials;
 import io.murmuration.consensus.lock.LockMessages;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.store.Bounds;
@@ -34,6 +35,7 @@ class ManyEntitiesTest implements Courier.Effects {
     private static final long TOMORROW = 86_400_000;
     private static final Bytes STATE = Bytes.of("{}");
 
+    private final Trials trials = new Trials();
     private final Store store = new Store(session -> true, new Bounds(4L << 30, 1 << 20));
     private final Grant grant = LockMessages.decode(
             apply(LockMessages.encode(Acquire.candidate("slot", 0, Bytes.EMPTY, 1, Bytes.of("node")))));
@@ -121,12 +123,9 @@ class ManyEntitiesTest implements Courier.Effects {
     }
 
     @Override
-    public boolean beginTrial(Object trial, int failures, long nowMillis) {
-        return true;
+    public Trials trials() {
+        return trials;
     }
-
-    @Override
-    public void endTrial(Object trial) {}
 
     @Override
     public void gaveUp(String id, Item item, String why) {

@@ -15,6 +15,7 @@ import io.murmuration.consensus.durable.EntityQuery;
 import io.murmuration.consensus.durable.Item;
 import io.murmuration.consensus.durable.Payload;
 import io.murmuration.consensus.durable.Step;
+import io.murmuration.consensus.durable.Trials;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 
@@ -115,13 +117,15 @@ final class SlotCourier implements Courier.Effects {
 
     /** Runs work with the time of the wall clock, unless the slot has stopped. For any thread. */
     private void later(LongConsumer work) {
-        owner.execute(() -> {
-            if (!isClosed) {
-                long now = node.wallMillis();
-                work.accept(now);
-                setTimer(now);
-            }
-        });
+        owner.execute(() -> unlessClosed(work));
+    }
+
+    private void unlessClosed(LongConsumer work) {
+        if (!isClosed) {
+            long now = node.wallMillis();
+            work.accept(now);
+            setTimer(now);
+        }
     }
 
     /** Later times are left to the ticks, which also notice a step of the clock. */
@@ -186,21 +190,32 @@ final class SlotCourier implements Courier.Effects {
     @Override
     public void read(EntityQuery.Due query) {
         String id = query.entity().id();
-        await(id, store.read(query, EntityCodec::decodeBatch), (batch, now) -> courier.read(id, batch, now));
+        await(
+                id,
+                store.read(query, EntityCodec::decodeBatch),
+                (batch, now) -> courier.read(id, batch, now),
+                batch -> {});
     }
 
     @Override
     public void write(Step step) {
         String id = step.entity().id();
-        await(id, store.write(step), (result, now) -> courier.written(id, result, now));
+        await(
+                id,
+                store.write(step),
+                (result, now) -> courier.written(id, result, now),
+                result -> courier.writtenLast(id, result));
     }
 
-    private <T> void await(String id, CompletionStage<T> answer, ObjLongConsumer<T> then) {
-        answer.whenComplete((value, failure) -> later(now -> {
-            if (failure == null) {
-                then.accept(value, now);
+    /** @param last takes the answer instead if the slot has stopped */
+    private <T> void await(String id, CompletionStage<T> answer, ObjLongConsumer<T> then, Consumer<T> last) {
+        answer.whenComplete((value, failure) -> owner.execute(() -> {
+            if (failure != null) {
+                unlessClosed(now -> courier.failed(id, GroupClient.reasonOf(failure), now));
+            } else if (isClosed) {
+                last.accept(value);
             } else {
-                courier.failed(id, GroupClient.reasonOf(failure), now);
+                unlessClosed(now -> then.accept(value, now));
             }
         }));
     }
@@ -248,17 +263,8 @@ final class SlotCourier implements Courier.Effects {
     }
 
     @Override
-    public boolean beginTrial(Object trial, int failures, long nowMillis) {
-        synchronized (node.trials) {
-            return node.trials.begin(trial, failures, nowMillis);
-        }
-    }
-
-    @Override
-    public void endTrial(Object trial) {
-        synchronized (node.trials) {
-            node.trials.end(trial);
-        }
+    public Trials trials() {
+        return node.trials;
     }
 
     @Override

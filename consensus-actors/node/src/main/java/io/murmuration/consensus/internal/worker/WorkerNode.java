@@ -44,7 +44,6 @@ final class WorkerNode {
     /** The number of slots that have used half of their time to stop. */
     final AtomicInteger overdue = new AtomicInteger();
 
-    /** Used under its own lock. */
     final Trials trials = new Trials();
 
     WorkerNode(ActorSystem<?> system, Timing timing) {
