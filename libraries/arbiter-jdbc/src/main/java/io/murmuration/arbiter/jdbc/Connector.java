@@ -5,8 +5,10 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,11 +22,26 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Connector {
 
-    /** One host, or the pool of the application. */
+    /** One host, or the data source of the application. */
     @FunctionalInterface
     interface Source {
         Connection connect() throws SQLException;
     }
+
+    /** @param place of the host in the URL, from 0 */
+    record Link(Connection connection, int place) {}
+
+    /** The server answers, and may not be the present primary. */
+    static final class NoPrimary extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        NoPrimary(String reason) {
+            super(reason);
+        }
+    }
+
+    /** The packages of drivers. A pool wraps their connections. */
+    private static final List<String> DRIVERS = List.of("org.postgresql.", "org.mariadb.", "com.mysql.");
 
     private static final int MOST_REQUESTS = 1_000;
 
@@ -37,7 +54,7 @@ final class Connector {
     private static final long SILENT_HEAD_START_MILLIS = 200;
 
     private final List<Source> hosts;
-    private final boolean isPool;
+    private final boolean isDataSource;
 
     /** The requests that have not returned. */
     private final AtomicInteger requests = new AtomicInteger();
@@ -45,48 +62,68 @@ final class Connector {
     /** The places of the hosts that were too slow for a login, and have taken none since. */
     private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
 
+    /** The place of the host with which a login begins. */
+    private volatile int first;
+
+    /** Whether the last connection has come from a pool. */
+    private volatile boolean isPool;
+
     private volatile boolean isInAHurry;
 
-    private Connector(List<Source> hosts, boolean isPool) {
+    private Connector(List<Source> hosts, boolean isDataSource) {
         this.hosts = hosts;
-        this.isPool = isPool;
+        this.isDataSource = isDataSource;
     }
 
     static Connector atHosts(List<Source> hosts) {
         return new Connector(hosts, false);
     }
 
-    static Connector atPool(Source pool) {
-        return new Connector(List.of(pool), true);
+    static Connector atDataSource(Source source) {
+        return new Connector(List.of(source), true);
     }
 
     /**
      * Has a slow pool asked many times at once from now on. After its server has vanished, a pool
      * spends seconds on the check of each idle connection, one after another for each request. Only
-     * a stop cannot wait for that. At other times, the requests could burden a slow database.
+     * a stop cannot wait for that. Without a pool, the requests would burden a slow database.
      */
     void hurry() {
-        isInAHurry = isPool;
+        isInAHurry = true;
+    }
+
+    /** Notes that a host has confirmed a write, which a former primary cannot do. */
+    void prefer(Link link) {
+        first = link.place();
+    }
+
+    /** Notes that a host may be a former primary. Logins ask the others before it. */
+    void passOver(Link link) {
+        if (first == link.place()) {
+            first = (link.place() + 1) % hosts.size();
+        }
     }
 
     /**
      * A host that is slow gets the next one beside it: a driver would wait for a host that has
-     * gone, in each of the many logins of a backup. Each login begins with the first host, since a
-     * later one may be a former primary that answers and confirms no write.
+     * gone, in each of the many logins of a backup. To win that race changes no order, since a
+     * former primary may be the quickest.
      */
-    Connection logIn() throws SQLException {
+    Link logIn() throws SQLException {
         Login login = new Login();
-        List<CompletableFuture<Void>> tries = new ArrayList<>();
-        while (tries.size() < hosts.size() && !login.result.isDone()) {
-            int place = tries.size();
+        Map<Integer, CompletableFuture<Void>> tries = new TreeMap<>();
+        for (int place = first;
+                !tries.containsKey(place) && !login.result.isDone();
+                place = (place + 1) % hosts.size()) {
             long began = System.nanoTime();
-            tries.add(login.request(place));
-            if (!login.endsInHeadStart(place, tries.get(place))) {
+            CompletableFuture<Void> request = login.request(place);
+            tries.put(place, request);
+            if (!login.endsInHeadStart(place, request)) {
                 silent.add(place);
             }
             // A pool with short limits of its own gives up within the head start.
             boolean isSlow = System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(SILENT_HEAD_START_MILLIS);
-            if (isInAHurry && isSlow && !login.result.isDone()) {
+            if (isInAHurry && isPool && isSlow && !login.result.isDone()) {
                 for (int more = REQUESTS_IN_A_HURRY - requests.get(); more > 0; more--) {
                     var unused = login.request(place);
                 }
@@ -97,14 +134,14 @@ final class Connector {
 
     static void requirePrimary(Connection connection) throws SQLException {
         if (Dialect.of(connection).isStandby(connection)) {
-            throw new SQLException("the server is a standby or read-only, and only the primary has the present state");
+            throw new NoPrimary("the server is a standby or read-only, and only the primary has the present state");
         }
     }
 
     /** The requests for one connection. The first that gets one counts. */
     private final class Login {
 
-        private final CompletableFuture<Connection> result = new CompletableFuture<>();
+        private final CompletableFuture<Link> result = new CompletableFuture<>();
         private final List<Thread> threads = new ArrayList<>();
 
         CompletableFuture<Void> request(int place) {
@@ -130,7 +167,9 @@ final class Connector {
                         requirePrimary(connection);
                     }
                     silent.remove(place);
-                    isTaken = result.complete(connection);
+                    isPool = isDataSource
+                            && DRIVERS.stream().noneMatch(connection.getClass().getName()::startsWith);
+                    isTaken = result.complete(new Link(connection, place));
                 } finally {
                     if (!isTaken) {
                         connection.close();
@@ -152,9 +191,9 @@ final class Connector {
                     .join();
         }
 
-        /** @param tries the first request to each host */
-        Connection await(List<CompletableFuture<Void>> tries) throws SQLException {
-            var unused = CompletableFuture.allOf(tries.toArray(CompletableFuture<?>[]::new))
+        /** @param tries the first request to each host, by its place */
+        Link await(Map<Integer, CompletableFuture<Void>> tries) throws SQLException {
+            var unused = CompletableFuture.allOf(tries.values().toArray(CompletableFuture<?>[]::new))
                     .exceptionally(failure -> {
                         result.completeExceptionally(failure);
                         return null;
@@ -177,13 +216,12 @@ final class Connector {
         }
     }
 
-    private static String reasons(List<CompletableFuture<Void>> tries) {
+    private static String reasons(Map<Integer, CompletableFuture<Void>> tries) {
         StringJoiner all = new StringJoiner("; ");
-        for (int place = 0; place < tries.size(); place++) {
-            Throwable failure =
-                    tries.get(place).handle((none, thrown) -> thrown).getNow(null);
+        tries.forEach((place, request) -> {
+            Throwable failure = request.handle((none, thrown) -> thrown).getNow(null);
             all.add("host " + (place + 1) + ": " + (failure == null ? "no answer" : failure.getMessage()));
-        }
+        });
         return all.toString();
     }
 }

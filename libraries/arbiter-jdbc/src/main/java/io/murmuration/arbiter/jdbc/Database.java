@@ -1,5 +1,6 @@
 package io.murmuration.arbiter.jdbc;
 
+import io.murmuration.arbiter.jdbc.Connector.NoPrimary;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -13,6 +14,7 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -135,7 +137,7 @@ final class Database {
     final class Session implements AutoCloseable {
 
         private final int seconds;
-        private @Nullable Connection open;
+        private Connector.@Nullable Link open;
         private boolean formerAutoCommit;
         private int formerTimeoutMillis;
 
@@ -236,15 +238,18 @@ final class Database {
                     warning = warning.getNextWarning();
                 }
                 if (warning != null) {
-                    throw new SQLException(UNCONFIRMED + warning.getMessage());
+                    throw new NoPrimary(UNCONFIRMED + warning.getMessage());
                 }
                 // The server's clock may be 5 % faster.
                 if (System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(seconds - 1L) / 20 * 19) {
-                    throw new SQLTimeoutException(UNCONFIRMED + "its time has run out, as when a standby is away");
+                    throw new NoPrimary(UNCONFIRMED + "its time has run out, as when a standby is away");
                 }
                 if (isRecordInMariaDb(connection) && Dialect.hasGivenUpOnReplicas(connection)) {
-                    throw new SQLException(UNCONFIRMED + "semi-synchronous replication has no replica; start one,"
+                    throw new NoPrimary(UNCONFIRMED + "semi-synchronous replication has no replica; start one,"
                             + " or turn that replication off");
+                }
+                if (hasChanged && seconds == RECORD_SECONDS) {
+                    connector.prefer(Objects.requireNonNull(open));
                 }
                 return hasChanged;
             }
@@ -268,7 +273,7 @@ final class Database {
             for (int attempt = 1; ; attempt++) {
                 boolean wasIdle = attempt == 1 && open != null;
                 try {
-                    Connection connection = open == null ? connect() : open;
+                    Connection connection = open == null ? connect() : open.connection();
                     if (create) {
                         createTables(connection);
                     }
@@ -283,12 +288,19 @@ final class Database {
                     if (attempt < ATTEMPTS && (create || ROLLED_BACK.contains(stateOf(e)))) {
                         continue;
                     }
+                    if (e instanceof NoPrimary || isSilence(e)) {
+                        leave();
+                    }
                     close();
                     if (!wasIdle || !isLost(e)) {
                         throw failure(e);
                     }
                 }
             }
+        }
+
+        private static boolean isSilence(Exception e) {
+            return e instanceof SQLTimeoutException || e.getCause() instanceof SocketTimeoutException;
         }
 
         /** Returns whether the server or a proxy has closed the connection. */
@@ -298,8 +310,8 @@ final class Database {
         }
 
         private Connection connect() throws SQLException {
-            Connection connection = connector.logIn();
-            open = connection;
+            open = connector.logIn();
+            Connection connection = open.connection();
             formerTimeoutMillis = -1;
             formerAutoCommit = connection.getAutoCommit();
             try {
@@ -325,10 +337,23 @@ final class Database {
             }
         }
 
+        /** Leaves a server that may not be the primary. No pool can lend the connection again. */
+        void leave() {
+            if (open != null) {
+                connector.passOver(open);
+                try {
+                    open.connection().abort(Runnable::run);
+                } catch (SQLException | RuntimeException refused) {
+                    LOG.debug("a connection to the arbiter stays open: reason={}", secrets.text(refused));
+                }
+                close();
+            }
+        }
+
         /** Gives the connection back as it came, since not every pool resets it. */
         @Override
         public void close() {
-            Connection connection = open;
+            Connection connection = open == null ? null : open.connection();
             open = null;
             if (connection == null) {
                 return;

@@ -36,7 +36,7 @@ public final class JdbcProvider implements ArbiterProvider {
     @Override
     public Arbiter open(String url, ActorSystem<?> system) {
         return url.equals(Arbiters.DATA_SOURCE)
-                ? new JdbcArbiter(new Database(url, Connector.atPool(() -> ArbiterDataSource.connect(system))))
+                ? new JdbcArbiter(new Database(url, Connector.atDataSource(() -> ArbiterDataSource.connect(system))))
                 : open(url);
     }
 

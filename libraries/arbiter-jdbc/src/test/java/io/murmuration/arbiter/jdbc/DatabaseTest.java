@@ -68,7 +68,7 @@ class DatabaseTest {
     void aLoginThatNeverReturnsIsLeftBehindAndTheNextOneIsTried() {
         Semaphore answers = new Semaphore(0);
         AtomicInteger logins = new AtomicInteger();
-        Database database = new Database("datasource", Connector.atPool(() -> {
+        Database database = new Database("datasource", Connector.atDataSource(() -> {
             if (logins.incrementAndGet() == 1) {
                 answers.acquireUninterruptibly();
             }

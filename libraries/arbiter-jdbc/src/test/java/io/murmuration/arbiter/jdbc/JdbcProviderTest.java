@@ -33,7 +33,7 @@ class JdbcProviderTest {
             datasource | no driver for jdbc:h2:shop;PASSWORD=HID | no driver for jdbc:h2:shop
             """)
     void whatADriverQuotesOfAPasswordIsTakenOut(String url, String said, String shown) {
-        JdbcArbiter arbiter = new JdbcArbiter(new Database(url, Connector.atPool(() -> {
+        JdbcArbiter arbiter = new JdbcArbiter(new Database(url, Connector.atDataSource(() -> {
             throw new SQLException("no connection", new IllegalStateException(said));
         })));
 

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.murmuration.arbiter.jdbc.ArbiterDataSource;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.TransientBackups;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("process")
 @Tag("slow")
@@ -79,6 +82,72 @@ class PostgresContractTest extends SqlContract {
         assertThatIOException()
                 .isThrownBy(() -> closedLater(Arbiters.open(readOnly, system)).read("r"))
                 .withMessageContaining("is a standby or read-only");
+    }
+
+    /** Returns the scheme of a URL, its hosts, and the rest. */
+    private static String[] partsOf(String url) {
+        return url.split("/+", 3);
+    }
+
+    /** Starts a second server with the record and the file {@code old} that this one has. */
+    private PostgresServer formerPrimary(String version) throws Exception {
+        PostgresServer former = PostgresServer.start(PostgresServer.programs().orElseThrow());
+        execute(former.url(), "CREATE DATABASE " + partsOf(url())[2].split("\\?", 2)[0]);
+        try (Arbiter copy = Arbiters.open(urlAt(hostOf(former)), system)) {
+            copy.swap("r", null, bytes("a"));
+            copy.put("old", out -> out.write(7));
+        }
+        execute(urlAt(hostOf(former)), "UPDATE murmuration_records SET version = '" + version + "'");
+        execute(former.url(), "ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+        execute(former.url(), "SELECT pg_reload_conf()");
+        return former;
+    }
+
+    private static String hostOf(PostgresServer server) {
+        return partsOf(server.url())[1];
+    }
+
+    private String urlAt(String hosts) {
+        return "jdbc:postgresql://" + hosts + "/" + partsOf(url())[2];
+    }
+
+    @Test
+    void aFormerPrimaryThatComesFirstIsPassedOverOnceItHasNotConfirmedAWrite() throws Exception {
+        String version = create("r", "a");
+        try (PostgresServer former = formerPrimary(version);
+                Arbiter both = Arbiters.open(urlAt(hostOf(former) + "," + hostOf(server)), system)) {
+            assertThatIOException().isThrownBy(() -> both.swap("r", version, bytes("b")));
+
+            assertThat(both.swap("r", version, bytes("c"))).isPresent();
+            both.put("new", out -> out.write(7));
+
+            assertThat(textOf("r")).isEqualTo("c");
+            assertThat(arbiter.list("")).containsExactly("new");
+        }
+    }
+
+    @Test
+    void aPoolWithConnectionsToAFormerPrimaryGivesNoFilesOfThat() throws Exception {
+        String version = create("r", "a");
+        arbiter.swap("r", version, bytes("b"));
+        arbiter.put("new", out -> out.write(7));
+        try (PostgresServer former = formerPrimary(version);
+                HikariDataSource pool = new HikariDataSource();
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            PGSimpleDataSource address = new PGSimpleDataSource();
+            address.setUrl(url());
+            pool.setDataSource(address);
+            pool.setMinimumIdle(0);
+            ArbiterDataSource.set(system, pool);
+            pooled.read("r");
+
+            address.setUrl(urlAt(hostOf(former)));
+            assertThatIOException().isThrownBy(() -> pooled.list("")).withMessageContaining("former primary");
+            assertThatIOException().isThrownBy(() -> pooled.get("new")).withMessageContaining("former primary");
+
+            address.setUrl(url());
+            await().ignoreExceptions().until(() -> pooled.list("").equals(List.of("new")));
+        }
     }
 
     @Test
