@@ -28,16 +28,10 @@ final class Connector {
         Connection connect() throws SQLException;
     }
 
-    /** @param place of the host in the URL, from 0 */
-    record Link(Connection connection, int place) {}
-
-    /** The server answers, and may not be the present primary. */
-    static final class NoPrimary extends SQLException {
-        private static final long serialVersionUID = 1;
-
-        NoPrimary(String reason) {
-            super(reason);
-        }
+    /** Throws if a server is not to be used. */
+    @FunctionalInterface
+    interface Check {
+        void admit(Link link) throws SQLException;
     }
 
     /** The packages of drivers. A pool wraps their connections. */
@@ -62,7 +56,7 @@ final class Connector {
     /** The places of the hosts that were too slow for a login, and have taken none since. */
     private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
 
-    /** The place of the host with which a login begins. */
+    /** The place of the host that has taken the last login. The next one begins there. */
     private volatile int first;
 
     /** Whether the last connection has come from a pool. */
@@ -92,25 +86,16 @@ final class Connector {
         isInAHurry = true;
     }
 
-    /** Notes that a host has confirmed a write, which a former primary cannot do. */
-    void prefer(Link link) {
-        first = link.place();
-    }
-
-    /** Notes that a host may be a former primary. Logins ask the others before it. */
-    void passOver(Link link) {
-        if (first == link.place()) {
-            first = (link.place() + 1) % hosts.size();
-        }
+    boolean hasSeveralHosts() {
+        return hosts.size() > 1;
     }
 
     /**
      * A host that is slow gets the next one beside it: a driver would wait for a host that has
-     * gone, in each of the many logins of a backup. To win that race changes no order, since a
-     * former primary may be the quickest.
+     * gone, in each of the many logins of a backup.
      */
-    Link logIn() throws SQLException {
-        Login login = new Login();
+    Link logIn(Check check) throws SQLException {
+        Login login = new Login(check);
         Map<Integer, CompletableFuture<Void>> tries = new TreeMap<>();
         for (int place = first;
                 !tries.containsKey(place) && !login.result.isDone();
@@ -132,17 +117,16 @@ final class Connector {
         return login.await(tries);
     }
 
-    static void requirePrimary(Connection connection) throws SQLException {
-        if (Dialect.of(connection).isStandby(connection)) {
-            throw new NoPrimary("the server is a standby or read-only, and only the primary has the present state");
-        }
-    }
-
     /** The requests for one connection. The first that gets one counts. */
     private final class Login {
 
+        private final Check check;
         private final CompletableFuture<Link> result = new CompletableFuture<>();
         private final List<Thread> threads = new ArrayList<>();
+
+        Login(Check check) {
+            this.check = check;
+        }
 
         CompletableFuture<Void> request(int place) {
             if (requests.incrementAndGet() > MOST_REQUESTS) {
@@ -160,19 +144,18 @@ final class Connector {
 
         private void connect(int place, CompletableFuture<Void> ended) {
             try {
-                Connection connection = hosts.get(place).connect();
+                Link link = new Link(hosts.get(place).connect());
                 boolean isTaken = false;
                 try {
-                    if (hosts.size() > 1) {
-                        requirePrimary(connection);
-                    }
+                    String kind = link.connection.getClass().getName();
+                    isPool = isDataSource && DRIVERS.stream().noneMatch(kind::startsWith);
+                    check.admit(link);
                     silent.remove(place);
-                    isPool = isDataSource
-                            && DRIVERS.stream().noneMatch(connection.getClass().getName()::startsWith);
-                    isTaken = result.complete(new Link(connection, place));
+                    first = place;
+                    isTaken = result.complete(link);
                 } finally {
                     if (!isTaken) {
-                        connection.close();
+                        link.close();
                     }
                 }
                 ended.complete(null);

@@ -1,6 +1,5 @@
 package io.murmuration.arbiter.jdbc;
 
-import io.murmuration.arbiter.jdbc.Connector.NoPrimary;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -8,19 +7,24 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs statements, each as a transaction of its own, and creates the tables that they miss. */
+/**
+ * Runs statements, each as a transaction of its own, and creates the tables that they miss.
+ *
+ * <p>A former primary that runs again answers with an old state, or with writes that the failover
+ * has lost. It has no standby, and so confirms no write. All sessions therefore use one server, and
+ * another takes its place only by confirming a write.
+ */
 final class Database {
 
     @FunctionalInterface
@@ -48,6 +52,15 @@ final class Database {
         }
     }
 
+    /** The server answers, and may not be the present primary. */
+    private static final class NoPrimary extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        NoPrimary(String reason) {
+            super(reason);
+        }
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
     private static final int MAPS_SECONDS = 2;
@@ -66,6 +79,12 @@ final class Database {
     private final String shown;
     private final Secrets secrets;
     private final Connector connector;
+
+    /** The {@link Link#server} that is used; null before the first login. */
+    private volatile @Nullable String primary;
+
+    /** Whether that has failed since it has last confirmed a write at a login. */
+    private volatile boolean isInDoubt;
 
     Database(String url, Connector connector) {
         this.shown = Arbiters.shown(url);
@@ -94,11 +113,44 @@ final class Database {
     }
 
     private IOException failure(Exception e) {
-        boolean isFull = stateOf(e).equals("53100")
-                || (e instanceof SQLException sql && FULL_IN_MARIADB.contains(sql.getErrorCode()));
-        return isFull
+        return isFull(e)
                 ? new Full("the arbiter " + shown + " is full (" + secrets.text(e) + "): give the database more space")
                 : failure(secrets.text(e));
+    }
+
+    private static boolean isFull(Exception e) {
+        return stateOf(e).equals("53100")
+                || (e instanceof SQLException sql && FULL_IN_MARIADB.contains(sql.getErrorCode()));
+    }
+
+    /** Runs on a thread of the login, beside the checks of other hosts. */
+    private void admit(Link link, int seconds) throws SQLException {
+        try {
+            link.open(RECORD_SECONDS);
+            requirePrimary(link.connection);
+            String known = primary;
+            // A node without a choice can read its record even where it cannot write.
+            boolean isNew = known == null ? connector.hasSeveralHosts() : !known.equals(link.server());
+            // A MariaDB that has given up on its replicas still takes a final backup.
+            boolean mayDoubt = seconds == RECORD_SECONDS || Dialect.of(link.connection) != Dialect.MARIADB;
+            if (isNew || (isInDoubt && mayDoubt)) {
+                session(RECORD_SECONDS).requireConfirmation(link.connection);
+                primary = link.server();
+                isInDoubt = false;
+            } else if (known == null) {
+                primary = link.server();
+            }
+            link.limit(seconds);
+        } catch (NoPrimary e) {
+            link.abort();
+            throw e;
+        }
+    }
+
+    private static void requirePrimary(Connection connection) throws SQLException {
+        if (Dialect.of(connection).isStandby(connection)) {
+            throw new NoPrimary("the server is a standby or read-only, and only the primary has the present state");
+        }
     }
 
     private static String stateOf(Exception e) {
@@ -137,9 +189,7 @@ final class Database {
     final class Session implements AutoCloseable {
 
         private final int seconds;
-        private Connector.@Nullable Link open;
-        private boolean formerAutoCommit;
-        private int formerTimeoutMillis;
+        private @Nullable Link open;
 
         private Session(int seconds) {
             this.seconds = seconds;
@@ -226,7 +276,7 @@ final class Database {
             Dialect dialect = Dialect.of(connection);
             if (isRecordInMariaDb(connection)) {
                 // The server would take the write of some users, and then differ from its primary.
-                Connector.requirePrimary(connection);
+                requirePrimary(connection);
             }
             try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
                 long began = System.nanoTime();
@@ -248,9 +298,6 @@ final class Database {
                     throw new NoPrimary(UNCONFIRMED + "semi-synchronous replication has no replica; start one,"
                             + " or turn that replication off");
                 }
-                if (hasChanged && seconds == RECORD_SECONDS) {
-                    connector.prefer(Objects.requireNonNull(open));
-                }
                 return hasChanged;
             }
         }
@@ -268,32 +315,67 @@ final class Database {
             return statement;
         }
 
+        /** Changes a row that has no other use. */
+        private void requireConfirmation(Connection server) throws SQLException {
+            String update = "UPDATE murmuration_records SET version = ? WHERE name = 'login'";
+            String insert = "INTO murmuration_records (name, version, content) VALUES ('login', ?, ?)";
+            Object[] version = {UUID.randomUUID().toString()};
+            Object[] row = {version[0], new byte[0]};
+            try {
+                attempt(
+                        server,
+                        connection -> execute(connection, update, version)
+                                || execute(connection, Dialect.of(connection).insert(insert), row)
+                                || execute(connection, update, version));
+            } catch (SQLException e) {
+                // Only a login can free the space.
+                if (!isFull(e)) {
+                    throw e;
+                }
+            }
+        }
+
         private <T> T run(Work<T> work) throws IOException {
+            if (open != null && !open.server().equals(primary)) {
+                close();
+            }
+            while (true) {
+                boolean wasIdle = open != null;
+                try {
+                    if (open == null) {
+                        open = connector.logIn(link -> admit(link, seconds));
+                    }
+                    return attempt(open.connection, work);
+                } catch (SQLException | RuntimeException e) {
+                    if (open != null && (e instanceof NoPrimary || isSilence(e) || isLost(e))) {
+                        isInDoubt = true;
+                        open.abort();
+                    }
+                    close();
+                    if (!wasIdle || !isLost(e)) {
+                        throw failure(e);
+                    }
+                }
+            }
+        }
+
+        private <T> T attempt(Connection connection, Work<T> work) throws SQLException {
             boolean create = false;
             for (int attempt = 1; ; attempt++) {
-                boolean wasIdle = attempt == 1 && open != null;
                 try {
-                    Connection connection = open == null ? connect() : open.connection();
                     if (create) {
                         createTables(connection);
                     }
                     T result = work.with(connection);
                     // A switchover leaves connections open, and some users may still write.
                     if (isRecordInMariaDb(connection)) {
-                        Connector.requirePrimary(connection);
+                        requirePrimary(connection);
                     }
                     return result;
-                } catch (SQLException | RuntimeException e) {
+                } catch (SQLException e) {
                     create = NO_TABLE.contains(stateOf(e));
-                    if (attempt < ATTEMPTS && (create || ROLLED_BACK.contains(stateOf(e)))) {
-                        continue;
-                    }
-                    if (e instanceof NoPrimary || isSilence(e)) {
-                        leave();
-                    }
-                    close();
-                    if (!wasIdle || !isLost(e)) {
-                        throw failure(e);
+                    if (attempt == ATTEMPTS || !(create || ROLLED_BACK.contains(stateOf(e)))) {
+                        throw e;
                     }
                 }
             }
@@ -309,22 +391,6 @@ final class Database {
                     && !(e.getCause() instanceof SocketTimeoutException);
         }
 
-        private Connection connect() throws SQLException {
-            open = connector.logIn();
-            Connection connection = open.connection();
-            formerTimeoutMillis = -1;
-            formerAutoCommit = connection.getAutoCommit();
-            try {
-                formerTimeoutMillis = connection.getNetworkTimeout();
-                connection.setNetworkTimeout(Runnable::run, seconds * 1000);
-            } catch (SQLFeatureNotSupportedException embedded) {
-                formerTimeoutMillis = -1;
-            }
-            connection.setAutoCommit(true);
-            Connector.requirePrimary(connection);
-            return connection;
-        }
-
         private static void createTables(Connection connection) throws SQLException {
             for (String table : Dialect.of(connection).tables()) {
                 try (Statement statement = connection.createStatement()) {
@@ -337,34 +403,11 @@ final class Database {
             }
         }
 
-        /** Leaves a server that may not be the primary. No pool can lend the connection again. */
-        void leave() {
-            if (open != null) {
-                connector.passOver(open);
-                try {
-                    open.connection().abort(Runnable::run);
-                } catch (SQLException | RuntimeException refused) {
-                    LOG.debug("a connection to the arbiter stays open: reason={}", secrets.text(refused));
-                }
-                close();
-            }
-        }
-
-        /** Gives the connection back as it came, since not every pool resets it. */
         @Override
         public void close() {
-            Connection connection = open == null ? null : open.connection();
-            open = null;
-            if (connection == null) {
-                return;
-            }
-            try (connection) {
-                connection.setAutoCommit(formerAutoCommit);
-                if (formerTimeoutMillis >= 0) {
-                    connection.setNetworkTimeout(Runnable::run, formerTimeoutMillis);
-                }
-            } catch (SQLException | RuntimeException broken) {
-                LOG.debug("a connection to the arbiter was broken: reason={}", secrets.text(broken));
+            if (open != null) {
+                open.close();
+                open = null;
             }
         }
     }

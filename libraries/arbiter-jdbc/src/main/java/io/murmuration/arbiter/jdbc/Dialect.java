@@ -40,6 +40,20 @@ enum Dialect {
                 : write;
     }
 
+    /** Returns a text that differs between the servers of one database. */
+    String server(Connection connection) throws SQLException {
+        if (this == OTHER) {
+            return "";
+        }
+        String sql = this == POSTGRESQL
+                ? "SELECT extract(epoch FROM pg_postmaster_start_time())::text"
+                : "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id)";
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : "";
+        }
+    }
+
     /** Returns whether the server is a copy of another, which may lag, or is read-only. */
     boolean isStandby(Connection connection) throws SQLException {
         if (this == OTHER) {

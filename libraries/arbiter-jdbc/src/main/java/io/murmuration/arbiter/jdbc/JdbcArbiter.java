@@ -19,8 +19,6 @@ import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * once its row has their number. No transaction outlasts a statement, so a node that stalls holds
  * no lock.
  *
- * <p>Records have a connection that stays open, so that a busy pool delays no renewal. Files
- * have others, which may lead to a former primary. So versions count the swaps of their record, and
- * a server that is behind the record that this node has last seen is not asked for files.
+ * <p>Records have a connection that stays open, so that a busy pool delays no renewal.
  */
 final class JdbcArbiter implements Arbiter {
 
@@ -43,24 +39,10 @@ final class JdbcArbiter implements Arbiter {
     private static final long PAUSE_MILLIS = 250;
     private static final int READ_WAIT_SECONDS = 1;
 
-    /** The number of swaps, and a random part. */
-    private static final Pattern VERSION = Pattern.compile("([0-9]{1,18})\\.[0-9a-f]+");
-
     private final Database database;
     private final Session records;
     private final ReentrantLock turn = new ReentrantLock(true);
     private volatile boolean closed;
-    private volatile boolean isInAHurry;
-
-    /** The record that was last read or swapped; null if it is gone or in doubt. */
-    private volatile @Nullable Seen seen;
-
-    private record Seen(String record, String version) {
-
-        boolean isAheadOf(Optional<Stored> other) {
-            return other.isEmpty() || swapsOf(other.get().version()) < swapsOf(version);
-        }
-    }
 
     JdbcArbiter(Database database) {
         this.database = database;
@@ -73,43 +55,14 @@ final class JdbcArbiter implements Arbiter {
         if (!takesTurn(READ_WAIT_SECONDS)) {
             // An earlier call holds the shared connection, whose server may have gone.
             try (Session own = database.session(Database.RECORD_SECONDS)) {
-                return readLatest(own, record);
+                return read(own, record);
             }
         }
         try {
-            return readLatest(records, record);
+            return read(records, record);
         } finally {
             endTurn();
         }
-    }
-
-    /** A record that has gone back at each host is passed on, as the database may have lost it. */
-    private Optional<Stored> readLatest(Session session, String record) throws IOException {
-        Seen before = seen;
-        Optional<Stored> found = read(session, record);
-        if (before != null && before.record().equals(record) && before.isAheadOf(found)) {
-            session.leave();
-            found = read(session, record);
-            seen = null;
-        }
-        if (found.isPresent()) {
-            seen = new Seen(record, found.get().version());
-        }
-        return found;
-    }
-
-    /** A node that stops reads only its own backup, and may not read the record again. */
-    private void requireLatest(Session session) throws IOException {
-        Seen before = seen;
-        if (before != null && !isInAHurry && before.isAheadOf(read(session, before.record()))) {
-            session.leave();
-            throw database.failure("the server lacks a write that this node has seen, as a former primary does");
-        }
-    }
-
-    private static long swapsOf(@Nullable String version) {
-        Matcher parts = VERSION.matcher(String.valueOf(version));
-        return parts.matches() ? Long.parseLong(parts.group(1)) : 0;
     }
 
     private static Optional<Stored> read(Session session, String record) throws IOException {
@@ -121,8 +74,7 @@ final class JdbcArbiter implements Arbiter {
     @Override
     public Optional<String> swap(String record, @Nullable String expected, byte[] bytes) throws IOException {
         Arbiters.checkRecord(record, bytes);
-        String version = (swapsOf(expected) + 1) + "."
-                + Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+        String version = UUID.randomUUID().toString();
         if (!takesTurn(Database.RECORD_SECONDS)) {
             throw database.failure("an earlier call still waits for its answer");
         }
@@ -139,14 +91,7 @@ final class JdbcArbiter implements Arbiter {
                             bytes,
                             record,
                             expected);
-            if (done) {
-                seen = new Seen(record, version);
-            }
             return done ? Optional.of(version) : Optional.empty();
-        } catch (IOException e) {
-            // A server that confirms no write may have shown writes that the primary never had.
-            seen = null;
-            throw e;
         } finally {
             endTurn();
         }
@@ -170,7 +115,6 @@ final class JdbcArbiter implements Arbiter {
 
     @Override
     public void hurry() {
-        isInAHurry = true;
         database.hurry();
     }
 
@@ -330,7 +274,6 @@ final class JdbcArbiter implements Arbiter {
         Arbiters.checkName(file);
         List<Whole> found;
         try (Session session = database.session(Database.FILE_SECONDS)) {
-            requireLatest(session);
             found = session.query(
                     "SELECT id, chunks FROM murmuration_files WHERE name = ? AND chunks IS NOT NULL"
                             + " ORDER BY changed DESC",
@@ -419,7 +362,6 @@ final class JdbcArbiter implements Arbiter {
     @Override
     public List<String> list(String prefix) throws IOException {
         try (Session session = database.session(Database.FILE_SECONDS)) {
-            requireLatest(session);
             String sql = "SELECT DISTINCT name FROM murmuration_files WHERE chunks IS NOT NULL";
             return session.query(sql, row -> row.getString(1)).stream()
                     .filter(name -> name.startsWith(prefix))

@@ -44,7 +44,7 @@ class DatabaseTest {
     }
 
     @Test
-    void eachLoginBeginsWithTheFirstHostAndGivesTheReasonOfEach() {
+    void aLoginThatFailsAsksTheHostsInOrderAndGivesTheReasonOfEach() {
         List<String> asked = new CopyOnWriteArrayList<>();
         List<Connector.Source> hosts = Stream.of("refused", "wrong password")
                 .<Connector.Source>map(reason -> () -> {

@@ -103,12 +103,13 @@ class MariaDbContractTest extends SqlContract {
                     .withMessageContaining("read-only");
             Arbiter other = closedLater(Arbiters.open(urlOf(at, "shop"), system));
             Throwable ofReplica = catchThrowable(() -> other.read("r"));
+            execute(urlOf(at, ""), "SET GLOBAL read_only = OFF");
+            assertThat(own.read("after-a-switchover")).isEmpty();
             execute(
                     urlOf(at, ""),
-                    "SET GLOBAL read_only = OFF, GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL"
+                    "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL"
                             + " rpl_semi_sync_master_timeout = 4294967295, GLOBAL rpl_semi_sync_master_enabled = ON");
 
-            assertThat(own.read("after-a-switchover")).isEmpty();
             assertThatIOException().isThrownBy(() -> own.swap("r", version, bytes("b")));
             assertThat(ofReplica).hasMessageContaining("standby");
         }

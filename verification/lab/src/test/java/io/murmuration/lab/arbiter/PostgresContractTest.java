@@ -89,7 +89,7 @@ class PostgresContractTest extends SqlContract {
         return url.split("/+", 3);
     }
 
-    /** Starts a second server with the record and the file {@code old} that this one has. */
+    /** Starts a server that confirms no write, and has other bytes under this version. */
     private PostgresServer formerPrimary(String version) throws Exception {
         PostgresServer former = PostgresServer.start(PostgresServer.programs().orElseThrow());
         execute(former.url(), "CREATE DATABASE " + partsOf(url())[2].split("\\?", 2)[0]);
@@ -112,12 +112,11 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
-    void aFormerPrimaryThatComesFirstIsPassedOverOnceItHasNotConfirmedAWrite() throws Exception {
-        String version = create("r", "a");
+    void aFormerPrimaryThatComesFirstIsNeverAsked() throws Exception {
+        String version = create("r", "b");
         try (PostgresServer former = formerPrimary(version);
                 Arbiter both = Arbiters.open(urlAt(hostOf(former) + "," + hostOf(server)), system)) {
-            assertThatIOException().isThrownBy(() -> both.swap("r", version, bytes("b")));
-
+            assertThat(both.read("r").orElseThrow().bytes()).isEqualTo(bytes("b"));
             assertThat(both.swap("r", version, bytes("c"))).isPresent();
             both.put("new", out -> out.write(7));
 
@@ -127,11 +126,25 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
+    void norIsOneThatComesSecondWhileThePrimaryIsAway() throws Exception {
+        String hosts = "127.0.0.1:" + relay.port() + ",";
+        try (PostgresServer former = formerPrimary(create("r", "b"));
+                Arbiter both = Arbiters.open(urlAt(hosts + hostOf(former)), system)) {
+            both.read("r");
+            goAway();
+
+            assertThatIOException().isThrownBy(() -> both.read("r")).withMessageContaining("is not confirmed");
+            assertThatIOException().isThrownBy(() -> both.list("")).withMessageContaining("is not confirmed");
+
+            comeBack();
+            assertThat(both.read("r").orElseThrow().bytes()).isEqualTo(bytes("b"));
+        }
+    }
+
+    @Test
     void aPoolWithConnectionsToAFormerPrimaryGivesNoFilesOfThat() throws Exception {
-        String version = create("r", "a");
-        arbiter.swap("r", version, bytes("b"));
         arbiter.put("new", out -> out.write(7));
-        try (PostgresServer former = formerPrimary(version);
+        try (PostgresServer former = formerPrimary(create("r", "b"));
                 HikariDataSource pool = new HikariDataSource();
                 Arbiter pooled = Arbiters.open("datasource", system)) {
             PGSimpleDataSource address = new PGSimpleDataSource();
@@ -142,11 +155,10 @@ class PostgresContractTest extends SqlContract {
             pooled.read("r");
 
             address.setUrl(urlAt(hostOf(former)));
-            assertThatIOException().isThrownBy(() -> pooled.list("")).withMessageContaining("former primary");
-            assertThatIOException().isThrownBy(() -> pooled.get("new")).withMessageContaining("former primary");
+            assertThatIOException().isThrownBy(() -> pooled.list("")).withMessageContaining("is not confirmed");
 
             address.setUrl(url());
-            await().ignoreExceptions().until(() -> pooled.list("").equals(List.of("new")));
+            assertThat(pooled.list("")).containsExactly("new");
         }
     }
 
