@@ -73,7 +73,7 @@ final class StoreStop<T> {
         } else {
             LOG.error(
                     "consensus does not stop, and a last backup is not finished if one was begun: silence={}"
-                            + " advice=\"check the disk and the backup folder\"",
+                            + " advice=\"check the disk and the arbiter\"",
                     allowed);
             outcome.completeExceptionally(new TimeoutException("consensus has made no progress for " + allowed));
         }

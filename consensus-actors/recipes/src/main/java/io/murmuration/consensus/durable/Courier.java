@@ -83,7 +83,10 @@ public final class Courier {
      */
     private static final long SLOW_MILLIS = 1_000;
 
-    private static final String ENDS_NODES = "its node has ended each time before it was handled";
+    private static final String ENDS_NODES = "its node has ended or frozen each time before it was handled";
+
+    /** The process was frozen if it has not ticked for so long. */
+    private static final long FROZEN_MILLIS = 3_000;
 
     /** An entity that is kept alive has failed again if it ends within this time. */
     private static final long STABLE_MILLIS = 60_000;
@@ -284,8 +287,9 @@ public final class Courier {
         repeated.remove(appointment);
     }
 
-    /** Begins the visits that are due. To be called at {@link #nextMillis}, and now and then. */
+    /** Begins the visits that are due. To be called at {@link #nextMillis}, and each second. */
     public void tick(long nowMillis) {
+        noticeFreeze(nowMillis);
         if (tickedMillis - nowMillis >= STEP_MILLIS) {
             setBack(tickedMillis - nowMillis, nowMillis);
         }
@@ -300,6 +304,16 @@ public final class Courier {
             visits.put(visit.id, visit);
             placed.add(visit);
             effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis));
+        }
+    }
+
+    /**
+     * An item that freezes its process for long loses the slot each time, and so can store no
+     * outcome. The failure that was stored in advance then stands. To be called as the slot stops.
+     */
+    public void noticeFreeze(long nowMillis) {
+        if (nowMillis - tickedMillis >= FROZEN_MILLIS) {
+            visits.values().stream().filter(visit -> visit.deliveredMillis != 0).forEach(this::settleTrial);
         }
     }
 
@@ -507,6 +521,7 @@ public final class Courier {
 
     /** Takes how a delivery has ended. */
     public void delivered(String id, Ending ending, long nowMillis) {
+        noticeFreeze(nowMillis);
         Visit visit = visitOf(id);
         Item item = visit.item;
         long deliveredMillis = visit.deliveredMillis;

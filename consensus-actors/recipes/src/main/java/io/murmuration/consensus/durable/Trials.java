@@ -26,6 +26,12 @@ public final class Trials {
     /** The oldest are forgotten beyond that, and count as failures. */
     private static final int MOST_ADVANCES = 10_000;
 
+    /** An item may cost a process its slot in ways that nobody sees, so there is an end. */
+    private static final int MOST_SURVIVED = 20;
+
+    /** @param before the progress of an item without the failure in advance */
+    private record Advance(Pending.Progress before, int times) {}
+
     private record Key(String type, String id, Bytes name) {
 
         Key(Target entity, Item item) {
@@ -35,8 +41,7 @@ public final class Trials {
 
     private final Map<Object, Share> open = new LinkedHashMap<>();
 
-    /** The progress of each item before this process has added a failure in advance. */
-    private final Map<Key, Pending.Progress> advances = new LinkedHashMap<>();
+    private final Map<Key, Advance> advances = new LinkedHashMap<>();
 
     /**
      * Begins a trial, or returns false if it has to wait.
@@ -65,8 +70,8 @@ public final class Trials {
     /** This process is about to store a failure of an item in advance. */
     synchronized void advance(Target entity, Item item) {
         Key key = new Key(entity, item);
-        advances.remove(key);
-        advances.put(key, item.value().progress());
+        Advance last = advances.remove(key);
+        advances.put(key, new Advance(item.value().progress(), last == null ? 1 : last.times() + 1));
         if (advances.size() > MOST_ADVANCES) {
             advances.remove(advances.keySet().iterator().next());
         }
@@ -81,9 +86,12 @@ public final class Trials {
 
     /** Returns a stored item without the failure that this process has survived. */
     synchronized Item corrected(Target entity, Item item) {
-        Pending.Progress before = advances.isEmpty() ? null : advances.get(new Key(entity, item));
+        Advance own = advances.isEmpty() ? null : advances.get(new Key(entity, item));
         Pending.Progress stored = item.value().progress();
-        return before != null && before.tickMillis() == stored.tickMillis() && before.failures() < stored.failures()
+        return own != null
+                        && own.times() <= MOST_SURVIVED
+                        && own.before().tickMillis() == stored.tickMillis()
+                        && own.before().failures() < stored.failures()
                 ? item.withFailures(stored.failures() - 1)
                 : item;
     }

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One message ends each process that handles it, while others in other slots take long. */
 class TrialsTest {
@@ -91,6 +93,24 @@ class TrialsTest {
         }
 
         assertThat(setAside).containsExactly(FATAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9000, 6", "0, 26"})
+    void aMessageThatCostsItsProcessTheSlotEachTimeIsSetAside(long frozenMillis, int expected) {
+        stored.put("slow", new Item(EntityKeys.message(0), 1, Pending.of(MESSAGE)));
+        Trials process = new Trials();
+        int runs = 0;
+        for (; runs < 100 && setAside.isEmpty(); runs++) {
+            Slot slot = new Slot(process, "slow", MINUTE);
+            runFor(slot, 10_000);
+            now += frozenMillis;
+            slot.isCutOff = true;
+            slot.courier.noticeFreeze(now);
+            slot.courier.stop();
+        }
+
+        assertThat(runs).isEqualTo(expected);
     }
 
     private void runFor(Slot slot, long millis) {

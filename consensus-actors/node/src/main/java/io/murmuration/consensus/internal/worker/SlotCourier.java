@@ -94,6 +94,9 @@ final class SlotCourier implements Courier.Effects {
 
     /** The slot stops. What it has not begun stays in the store for the next run. */
     void close() {
+        if (!isClosed) {
+            courier.noticeFreeze(node.wallMillis());
+        }
         isClosed = true;
         follower.close();
     }
