@@ -28,10 +28,10 @@ final class Connector {
         Connection connect() throws SQLException;
     }
 
-    /** Throws if a server is not to be used. */
+    /** Throws if a server is not to be used, and returns false if another would be better. */
     @FunctionalInterface
     interface Check {
-        void admit(Link link) throws SQLException;
+        boolean admit(Link link) throws SQLException;
     }
 
     /** The packages of drivers. A pool wraps their connections. */
@@ -56,7 +56,7 @@ final class Connector {
     /** The places of the hosts that were too slow for a login, and have taken none since. */
     private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
 
-    /** The place of the host that has taken the last login. The next one begins there. */
+    /** The place of the host with which a login begins, usually that of the last one. */
     private volatile int first;
 
     /** Whether the last connection has come from a pool. */
@@ -84,6 +84,10 @@ final class Connector {
      */
     void hurry() {
         isInAHurry = true;
+    }
+
+    boolean isInAHurry() {
+        return isInAHurry;
     }
 
     boolean hasSeveralHosts() {
@@ -149,9 +153,8 @@ final class Connector {
                 try {
                     String kind = link.connection.getClass().getName();
                     isPool = isDataSource && DRIVERS.stream().noneMatch(kind::startsWith);
-                    check.admit(link);
+                    first = check.admit(link) ? place : (place + 1) % hosts.size();
                     silent.remove(place);
-                    first = place;
                     isTaken = result.complete(link);
                 } finally {
                     if (!isTaken) {

@@ -53,7 +53,7 @@ final class Database {
     }
 
     /** The server answers, and may not be the present primary. */
-    private static final class NoPrimary extends SQLException {
+    private static class NoPrimary extends SQLException {
         private static final long serialVersionUID = 1;
 
         NoPrimary(String reason) {
@@ -61,8 +61,21 @@ final class Database {
         }
     }
 
+    /** MariaDB has taken a write without its replicas. */
+    private static final class Alone extends NoPrimary {
+        private static final long serialVersionUID = 1;
+
+        Alone() {
+            super(UNCONFIRMED + "semi-synchronous replication has no replica; start one, or turn that replication off");
+        }
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
+
+    /** A write holds its row until it is confirmed, so the logins of many nodes use several. */
+    private static final int LOGIN_ROWS = 16;
+
     private static final int MAPS_SECONDS = 2;
     private static final String UNCONFIRMED = "a write is not confirmed: ";
 
@@ -124,25 +137,40 @@ final class Database {
     }
 
     /** Runs on a thread of the login, beside the checks of other hosts. */
-    private void admit(Link link, int seconds) throws SQLException {
+    private boolean admit(Link link, int seconds) throws SQLException {
         try {
             link.open(RECORD_SECONDS);
             requirePrimary(link.connection);
             String known = primary;
+            boolean isOther = known != null && !known.equals(link.server());
+            boolean isSure = true;
             // A node without a choice can read its record even where it cannot write.
-            boolean isNew = known == null ? connector.hasSeveralHosts() : !known.equals(link.server());
-            // A MariaDB that has given up on its replicas still takes a final backup.
-            boolean mayDoubt = seconds == RECORD_SECONDS || Dialect.of(link.connection) != Dialect.MARIADB;
-            if (isNew || (isInDoubt && mayDoubt)) {
-                session(RECORD_SECONDS).requireConfirmation(link.connection);
+            if (isOther || isInDoubt || (known == null && connector.hasSeveralHosts())) {
+                isSure = confirms(link, isOther);
                 primary = link.server();
                 isInDoubt = false;
             } else if (known == null) {
                 primary = link.server();
             }
             link.limit(seconds);
+            return isSure;
         } catch (NoPrimary e) {
             link.abort();
+            throw e;
+        }
+    }
+
+    /** Returns false for a server that confirms no write, and is still better than none. */
+    private boolean confirms(Link link, boolean isOther) throws SQLException {
+        try {
+            session(RECORD_SECONDS).noteLogin(link.connection);
+            return true;
+        } catch (SQLException e) {
+            // Only a login can free space. A server that is alone takes backups, but one that may
+            // be a former primary must not replace the known one before a restore.
+            if (isFull(e) || (e instanceof Alone && (!isOther || connector.isInAHurry()))) {
+                return false;
+            }
             throw e;
         }
     }
@@ -295,8 +323,7 @@ final class Database {
                     throw new NoPrimary(UNCONFIRMED + "its time has run out, as when a standby is away");
                 }
                 if (isRecordInMariaDb(connection) && Dialect.hasGivenUpOnReplicas(connection)) {
-                    throw new NoPrimary(UNCONFIRMED + "semi-synchronous replication has no replica; start one,"
-                            + " or turn that replication off");
+                    throw new Alone();
                 }
                 return hasChanged;
             }
@@ -316,23 +343,17 @@ final class Database {
         }
 
         /** Changes a row that has no other use. */
-        private void requireConfirmation(Connection server) throws SQLException {
-            String update = "UPDATE murmuration_records SET version = ? WHERE name = 'login'";
-            String insert = "INTO murmuration_records (name, version, content) VALUES ('login', ?, ?)";
-            Object[] version = {UUID.randomUUID().toString()};
-            Object[] row = {version[0], new byte[0]};
-            try {
-                attempt(
-                        server,
-                        connection -> execute(connection, update, version)
-                                || execute(connection, Dialect.of(connection).insert(insert), row)
-                                || execute(connection, update, version));
-            } catch (SQLException e) {
-                // Only a login can free the space.
-                if (!isFull(e)) {
-                    throw e;
-                }
-            }
+        private void noteLogin(Connection server) throws SQLException {
+            String update = "UPDATE murmuration_records SET version = ? WHERE name = ?";
+            String insert = "INTO murmuration_records (version, name, content) VALUES (?, ?, ?)";
+            UUID version = UUID.randomUUID();
+            Object[] change = {version.toString(), "login." + Math.floorMod(version.hashCode(), LOGIN_ROWS)};
+            Object[] row = {change[0], change[1], new byte[0]};
+            attempt(
+                    server,
+                    connection -> execute(connection, update, change)
+                            || execute(connection, Dialect.of(connection).insert(insert), row)
+                            || execute(connection, update, change));
         }
 
         private <T> T run(Work<T> work) throws IOException {

@@ -116,7 +116,7 @@ class MariaDbContractTest extends SqlContract {
     }
 
     @Test
-    void aWriteFailsOnceTheServerHasGivenUpWaitingForItsReplica(@TempDir Path folder) throws Exception {
+    void aServerThatHasGivenUpOnItsReplicaFailsASwapAndTakesABackup(@TempDir Path folder) throws Exception {
         int at = LocalServer.freePorts(1).get(0);
         LocalServer primary = start(folder, at, List.of("--log-bin=log", "--server-id=1"));
         try (primary) {
@@ -131,6 +131,11 @@ class MariaDbContractTest extends SqlContract {
             assertThatIOException()
                     .isThrownBy(() -> own.swap("r", version, bytes("b")))
                     .withMessageContaining("has no replica");
+            assertThat(own.read("r")).isPresent();
+            own.put("f", out -> out.write(7));
+            Arbiter heir =
+                    closedLater(Arbiters.open(urlOf(at, "shop").replace("//", "//127.0.0.1:" + at + ","), system));
+            assertThat(heir.list("")).containsExactly("f");
         }
     }
 
