@@ -273,7 +273,7 @@ abstract class SqlContract extends ServerContract {
             pooled.hurry();
             // A stop repeats a backup that has failed.
             for (int left = tries; left > 0 && count("murmuration_files") == 0; left--) {
-                catchThrowable(() -> pooled.put("f", out -> out.write(7)));
+                var unused = catchThrowable(() -> pooled.put("f", out -> out.write(7)));
             }
 
             assertThat(count("murmuration_files WHERE chunks = 1")).isOne();
