@@ -12,6 +12,7 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,9 @@ final class Database {
 
     /** Whether that has failed since it has last confirmed a write at a login. */
     private volatile boolean isInDoubt;
+
+    /** Whether a statement has found the table of the records. */
+    private volatile boolean hasSeenRecords;
 
     Database(String url, Connector connector) {
         this.shown = Arbiters.shown(url);
@@ -231,6 +235,10 @@ final class Database {
                     while (rows.next()) {
                         all.add(row.read(rows));
                     }
+                    if (isRecordInMariaDb(connection)) {
+                        // A switchover leaves connections open.
+                        requirePrimary(connection);
+                    }
                     return all;
                 }
             });
@@ -302,8 +310,8 @@ final class Database {
          */
         private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
             Dialect dialect = Dialect.of(connection);
-            if (isRecordInMariaDb(connection)) {
-                // The server would take the write of some users, and then differ from its primary.
+            if (dialect == Dialect.MARIADB) {
+                // A read-only server would take the write of some users, and differ from its primary.
                 requirePrimary(connection);
             }
             try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
@@ -321,6 +329,9 @@ final class Database {
                 // The server's clock may be 5 % faster.
                 if (System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(seconds - 1L) / 20 * 19) {
                     throw new NoPrimary(UNCONFIRMED + "its time has run out, as when a standby is away");
+                }
+                if (dialect == Dialect.MARIADB) {
+                    requirePrimary(connection);
                 }
                 if (isRecordInMariaDb(connection) && Dialect.hasGivenUpOnReplicas(connection)) {
                     throw new Alone();
@@ -342,18 +353,19 @@ final class Database {
             return statement;
         }
 
-        /** Changes a row that has no other use. */
+        /**
+         * Changes a row that has no other use. A write that waits for a replica of MariaDB outlasts
+         * its client and its time limit. This one always locks its row, so one waits for each row.
+         */
         private void noteLogin(Connection server) throws SQLException {
-            String update = "UPDATE murmuration_records SET version = ? WHERE name = ?";
-            String insert = "INTO murmuration_records (version, name, content) VALUES (?, ?, ?)";
-            UUID version = UUID.randomUUID();
-            Object[] change = {version.toString(), "login." + Math.floorMod(version.hashCode(), LOGIN_ROWS)};
-            Object[] row = {change[0], change[1], new byte[0]};
-            attempt(
-                    server,
-                    connection -> execute(connection, update, change)
-                            || execute(connection, Dialect.of(connection).insert(insert), row)
-                            || execute(connection, update, change));
+            Optional<String> sql = Dialect.of(server).upsertOfVersion();
+            if (sql.isPresent()) {
+                String version = UUID.randomUUID().toString();
+                Object[] values = {
+                    "login." + Math.floorMod(version.hashCode(), LOGIN_ROWS), version, new byte[0], version
+                };
+                attempt(server, connection -> execute(connection, sql.get(), values));
+            }
         }
 
         private <T> T run(Work<T> work) throws IOException {
@@ -388,9 +400,8 @@ final class Database {
                         createTables(connection);
                     }
                     T result = work.with(connection);
-                    // A switchover leaves connections open, and some users may still write.
-                    if (isRecordInMariaDb(connection)) {
-                        requirePrimary(connection);
+                    if (seconds == RECORD_SECONDS) {
+                        hasSeenRecords = true;
                     }
                     return result;
                 } catch (SQLException e) {
@@ -412,7 +423,14 @@ final class Database {
                     && !(e.getCause() instanceof SocketTimeoutException);
         }
 
-        private static void createTables(Connection connection) throws SQLException {
+        /**
+         * A database that has lost its tables may be about to get them from a dump, whose rows do
+         * not load into tables in use. Only a final backup cannot wait for that.
+         */
+        private void createTables(Connection connection) throws SQLException {
+            if (hasSeenRecords && !connector.isInAHurry()) {
+                requireRecords(connection);
+            }
             for (String table : Dialect.of(connection).tables()) {
                 try (Statement statement = connection.createStatement()) {
                     statement.execute(table);
@@ -421,6 +439,16 @@ final class Database {
                         throw e;
                     }
                 }
+            }
+        }
+
+        private static void requireRecords(Connection connection) throws SQLException {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("SELECT 1 FROM murmuration_records WHERE 1 = 0");
+            } catch (SQLException e) {
+                throw NO_TABLE.contains(stateOf(e))
+                        ? new NoPrimary("its tables are gone: restore them, or stop all instances and start new ones")
+                        : e;
             }
         }
 

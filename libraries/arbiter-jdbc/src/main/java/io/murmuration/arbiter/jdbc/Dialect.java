@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 
 /** What databases write differently. */
 enum Dialect {
@@ -26,6 +27,20 @@ enum Dialect {
             case POSTGRESQL -> "INSERT " + intoAndValues + " ON CONFLICT DO NOTHING";
             case MARIADB -> "INSERT IGNORE " + intoAndValues;
             case OTHER -> "INSERT " + intoAndValues;
+        };
+    }
+
+    /**
+     * Returns the statement that creates a record or changes its version; empty if the servers of
+     * this database cannot be told apart. PostgreSQL refuses it until a dump has loaded all rows,
+     * since the key comes after those.
+     */
+    Optional<String> upsertOfVersion() {
+        String insert = "INSERT INTO murmuration_records (name, version, content) VALUES (?, ?, ?)";
+        return switch (this) {
+            case POSTGRESQL -> Optional.of(insert + " ON CONFLICT (name) DO UPDATE SET version = ?");
+            case MARIADB -> Optional.of(insert + " ON DUPLICATE KEY UPDATE version = ?");
+            case OTHER -> Optional.empty();
         };
     }
 

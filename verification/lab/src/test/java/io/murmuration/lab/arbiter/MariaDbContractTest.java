@@ -1,14 +1,17 @@
 package io.murmuration.lab.arbiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @Tag("slow")
 class MariaDbContractTest extends SqlContract {
+
+    private static final String WAIT_FOR_REPLICA = "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC,"
+            + " GLOBAL rpl_semi_sync_master_timeout = 4294967295, GLOBAL rpl_semi_sync_master_enabled = ON";
 
     private LocalServer server;
     private int port;
@@ -105,10 +111,7 @@ class MariaDbContractTest extends SqlContract {
             Throwable ofReplica = catchThrowable(() -> other.read("r"));
             execute(urlOf(at, ""), "SET GLOBAL read_only = OFF");
             assertThat(own.read("after-a-switchover")).isEmpty();
-            execute(
-                    urlOf(at, ""),
-                    "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL"
-                            + " rpl_semi_sync_master_timeout = 4294967295, GLOBAL rpl_semi_sync_master_enabled = ON");
+            execute(urlOf(at, ""), WAIT_FOR_REPLICA);
 
             assertThatIOException().isThrownBy(() -> own.swap("r", version, bytes("b")));
             assertThat(ofReplica).hasMessageContaining("standby");
@@ -136,6 +139,47 @@ class MariaDbContractTest extends SqlContract {
             Arbiter heir =
                     closedLater(Arbiters.open(urlOf(at, "shop").replace("//", "//127.0.0.1:" + at + ","), system));
             assertThat(heir.list("")).containsExactly("f");
+        }
+    }
+
+    @Test
+    void loginsThatWaitForAReplicaLeaveItConnections(@TempDir Path folder) throws Exception {
+        int at = LocalServer.freePorts(1).get(0);
+        LocalServer primary = start(folder, at, List.of("--log-bin=log", "--server-id=1", "--binlog-format=MIXED"));
+        try (primary) {
+            execute(urlOf(at, ""), "CREATE DATABASE shop");
+            closedLater(Arbiters.open(urlOf(at, "shop"), system)).read("r");
+            execute(urlOf(at, ""), WAIT_FOR_REPLICA);
+            String twoHosts = urlOf(at, "shop").replace("//", "//127.0.0.1:" + at + ",");
+            List<Arbiter> nodes = Stream.generate(() -> closedLater(Arbiters.open(twoHosts, system)))
+                    .limit(24)
+                    .toList();
+
+            assertThat(race(nodes, (node, number) -> catchThrowable(() -> node.read("r"))))
+                    .doesNotContainNull();
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(count(
+                                    urlOf(at, ""),
+                                    "information_schema.processlist WHERE db = 'shop' AND info IS NOT NULL"))
+                            .isBetween(1L, 16L));
+            execute(urlOf(at, ""), "SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+        }
+    }
+
+    @Test
+    void aFileEndsAtASwitchoverAlsoForAUserWhoMayStillWrite() throws Exception {
+        try {
+            assertThatIOException()
+                    .isThrownBy(() -> arbiter.put("f", out -> {
+                        assertThatCode(() -> execute(administration(), "SET GLOBAL read_only = ON"))
+                                .doesNotThrowAnyException();
+                        out.write(random(LARGE));
+                    }))
+                    .withMessageContaining("read-only");
+            assertThat(count("murmuration_chunks")).isZero();
+        } finally {
+            execute(administration(), "SET GLOBAL read_only = OFF");
         }
     }
 

@@ -84,6 +84,22 @@ class PostgresContractTest extends SqlContract {
                 .withMessageContaining("is a standby or read-only");
     }
 
+    @Test
+    void aTableThatADumpStillLoadsGetsNoRow() throws Exception {
+        create("r", "a");
+        execute(List.of(DROP_TABLES));
+        assertThatIOException().isThrownBy(() -> arbiter.read("r"));
+
+        execute(List.of("CREATE TABLE murmuration_records (name TEXT, version TEXT, content BYTEA)"));
+        assertThatIOException().isThrownBy(() -> arbiter.read("r"));
+        assertThat(count("murmuration_records")).isZero();
+
+        execute(List.of(
+                "INSERT INTO murmuration_records VALUES ('r', '1', 'a')",
+                "ALTER TABLE murmuration_records ADD PRIMARY KEY (name)"));
+        assertThat(textOf("r")).isEqualTo("a");
+    }
+
     /** Returns the scheme of a URL, its hosts, and the rest. */
     private static String[] partsOf(String url) {
         return url.split("/+", 3);

@@ -42,6 +42,8 @@ abstract class SqlContract extends ServerContract {
 
     private static final String MANUAL = "docs/operation/arbiter.md";
 
+    static final String DROP_TABLES = "DROP TABLE murmuration_chunks, murmuration_files, murmuration_records";
+
     private String database;
 
     /** Returns the name of the driver in a URL. */
@@ -78,7 +80,11 @@ abstract class SqlContract extends ServerContract {
     }
 
     long count(String rows) throws IOException {
-        try (Connection connection = DriverManager.getConnection(url(port(), "test"));
+        return count(url(), rows);
+    }
+
+    static long count(String url, String rows) throws IOException {
+        try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT COUNT(*) FROM " + rows)) {
             return row.next() ? row.getLong(1) : -1;
@@ -105,11 +111,26 @@ abstract class SqlContract extends ServerContract {
 
     @Test
     void nodesThatFindNoTablesAtOnceAllGetTheirAnswer() throws Exception {
-        List<Arbiter> clients = racers();
         for (int round = 0; round < 10; round++) {
+            List<Arbiter> clients = racers();
             assertThat(race(clients, (client, number) -> client.read("r"))).containsOnly(Optional.empty());
-            execute(url(port(), "test"), "DROP TABLE murmuration_chunks, murmuration_files, murmuration_records");
+            clients.forEach(Arbiter::close);
+            execute(List.of(DROP_TABLES));
         }
+    }
+
+    @Test
+    void tablesThatAreGoneAreLeftToADumpUntilTheFinalBackup() throws Exception {
+        create("r", "a");
+        execute(List.of(DROP_TABLES));
+
+        assertThatIOException().isThrownBy(() -> arbiter.read("r")).withMessageContaining("its tables are gone");
+        assertThatIOException().isThrownBy(() -> arbiter.put("f", out -> {})).withMessageContaining("are gone");
+        assertThatIOException().isThrownBy(() -> count("murmuration_files"));
+
+        arbiter.hurry();
+        arbiter.put("final", out -> out.write(7));
+        assertThat(arbiter.list("")).containsExactly("final");
     }
 
     @Test
