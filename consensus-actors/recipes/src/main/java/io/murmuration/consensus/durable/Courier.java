@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An item may end the process that handles it, and then would end that of each next holder of
  * the slot. So one that the former holder may have been handling is <em>on trial</em>: a failure is
  * stored before its delivery, and taken back if it only has to wait. {@link Trials} keeps it apart
- * from other such items, and remembers the failure if that cannot be taken back.
+ * from other such items, and remembers the failure if that cannot be taken back. If crashes
+ * keep taking the whole store back to a backup, the delivery waits until a backup has that failure.
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
@@ -68,6 +69,11 @@ public final class Courier {
         /** Returns those of this process. */
         Trials trials();
 
+        /** Returns false for a write that a crash of this process is likely to undo. */
+        default boolean lasts(long revision) {
+            return true;
+        }
+
         /** An item has failed for the last time. */
         void gaveUp(String id, Item item, String why);
 
@@ -84,6 +90,9 @@ public final class Courier {
     private static final long SLOW_MILLIS = 1_000;
 
     private static final String ENDS_NODES = "its node has ended or frozen each time before it was handled";
+
+    private static final String IN_CRASH_LOOP =
+            "all instances have crashed repeatedly, so what may be the cause waits for the next backup";
 
     /** The process was frozen if it has not ticked for so long. */
     private static final long FROZEN_MILLIS = 3_000;
@@ -115,6 +124,8 @@ public final class Courier {
         NONE,
         /** It is being written. */
         OPENING,
+        /** It is written, and does not {@linkplain Effects#lasts last} yet. */
+        UNSAVED,
         OPEN,
         /** It is being taken back. */
         CLOSING
@@ -185,6 +196,9 @@ public final class Courier {
 
     /** The visits that take one of the places. */
     private final Set<Visit> placed = new LinkedHashSet<>();
+
+    /** The visits whose trial is {@link Trial#UNSAVED}, the oldest first. */
+    private final ArrayDeque<Visit> unsaved = new ArrayDeque<>();
 
     /** The appointments of visits that are repeated, the oldest first. */
     private final TreeSet<Appointment> repeated =
@@ -294,6 +308,9 @@ public final class Courier {
             setBack(tickedMillis - nowMillis, nowMillis);
         }
         tickedMillis = nowMillis;
+        while (!unsaved.isEmpty() && lasts(unsaved.element())) {
+            open(unsaved.remove(), nowMillis);
+        }
         if (placed.size() >= atOnce) {
             placed.removeIf(visit -> visit.deliveredMillis != 0 && nowMillis - visit.deliveredMillis >= SLOW_MILLIS);
         }
@@ -450,6 +467,24 @@ public final class Courier {
         }
     }
 
+    /** Goes on with a trial whose failure is stored. */
+    private void open(Visit visit, long nowMillis) {
+        if (visit.isWithdrawn) {
+            lookAgain(visit, nowMillis);
+        } else if (lasts(visit)) {
+            visit.trial = Trial.OPEN;
+            deliver(visit, Objects.requireNonNull(visit.item), nowMillis);
+        } else {
+            visit.trial = Trial.UNSAVED;
+            unsaved.add(visit);
+            effects.postponed(visit.id, IN_CRASH_LOOP);
+        }
+    }
+
+    private boolean lasts(Visit visit) {
+        return effects.lasts(Objects.requireNonNull(visit.item).revision());
+    }
+
     private void fail(Visit visit, Item item, String why, long nowMillis) {
         visit.error = why;
         write(visit, item.failed(nowMillis, why));
@@ -475,7 +510,7 @@ public final class Courier {
     /** The slot has stopped in good order, which is no failure of the items that are on trial. */
     public void stop() {
         for (Visit visit : visits.values()) {
-            if (visit.trial == Trial.OPEN && visit.deliveredMillis != 0) {
+            if (visit.trial == Trial.UNSAVED || (visit.trial == Trial.OPEN && visit.deliveredMillis != 0)) {
                 closeTrial(visit);
             }
             leaveRoom(visit);
@@ -598,9 +633,8 @@ public final class Courier {
         } else if (visit.trial == Trial.OPENING && visit.isWithdrawn) {
             lookAgain(visit, nowMillis);
         } else if (visit.trial == Trial.OPENING && result.verdict() == EntityCommand.Verdict.DONE) {
-            visit.trial = Trial.OPEN;
             visit.item = new Item(item.name(), result.revision(), item.value());
-            deliver(visit, visit.item, nowMillis);
+            open(visit, nowMillis);
         } else if (result.verdict() != EntityCommand.Verdict.DONE || (error != null && !item.isLastTry())) {
             lookAgain(visit, nowMillis);
         } else {

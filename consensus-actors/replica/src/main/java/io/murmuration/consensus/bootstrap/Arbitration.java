@@ -582,6 +582,9 @@ public final class Arbitration implements Permit {
             next.beganMicros = wallMicros;
             next.backup = backup == null ? next.backup : backup;
             next.isWhole = next.state == State.FORMING && loss.isEmpty();
+            if (next.state == State.FORMING && !next.isWhole) {
+                next.rollBack(wallMicros);
+            }
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
             notBuilt = "";
             phase = Phase.CLAIMING;

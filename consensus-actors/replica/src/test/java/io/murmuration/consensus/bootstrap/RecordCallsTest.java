@@ -77,6 +77,22 @@ class RecordCallsTest {
     }
 
     @Test
+    void aSecondRollbackWithinAnHourIsACrashLoopForTenMinutes() {
+        long minute = 60_000_000;
+        ClusterRecord first = record();
+        first.rollBack(minute);
+        ClusterRecord soon = ClusterRecord.after(first.copy(), 2, 0);
+        soon.rollBack(60 * minute);
+        ClusterRecord late = ClusterRecord.after(first.copy(), 2, 0);
+        late.rollBack(61 * minute);
+
+        assertThat(first.isInCrashLoop(minute)).isFalse();
+        assertThat(soon.copy().isInCrashLoop(69 * minute)).isTrue();
+        assertThat(soon.isInCrashLoop(70 * minute)).isFalse();
+        assertThat(late.isInCrashLoop(61 * minute)).isFalse();
+    }
+
+    @Test
     void aRecordThatIsCutShortIsRefused() {
         byte[] whole = STORED.getBytes(StandardCharsets.UTF_8);
         for (int length = 0; length < whole.length - 1; length++) {

@@ -413,6 +413,13 @@ public final class TransientBackups {
                 : names.parse(backup.file()).map(Entry::taken).orElse(Instant.EPOCH);
     }
 
+    /** Returns the revision of the store in a backup; 0 if its name does not tell. */
+    public long revisionOf(@Nullable Saved backup) {
+        return backup == null
+                ? 0
+                : names.parse(backup.file()).map(Entry::revision).orElse(0L);
+    }
+
     /** Returns the backup that has most of the store, if that cluster has written it. */
     public Optional<LatestBackup> latest(long cluster) throws IOException {
         Set<String> there = list();

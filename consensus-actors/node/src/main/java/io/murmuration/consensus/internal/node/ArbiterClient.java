@@ -17,6 +17,7 @@ import io.murmuration.consensus.life.ArbiterCalls;
 import io.murmuration.consensus.life.StoredBackup;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.transport.Aside;
+import io.murmuration.membership.Surroundings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ final class ArbiterClient implements ArbiterCalls {
     private final TransientStorage storage;
     private final ArbiterWatch watch;
     private final Executor aside;
+    private final LongSupplier wallMicros;
 
     /** Whether the arbiter has passed its test. One call runs at a time. */
     private volatile boolean isTested;
@@ -83,6 +86,7 @@ final class ArbiterClient implements ArbiterCalls {
         ActorSystem<?> system = node.getContext().getSystem();
         watch = ArbiterWatch.get(system);
         aside = system.dispatchers().lookup(Aside.WORK);
+        wallMicros = Surroundings.of(system).wallMicros();
     }
 
     @Override
@@ -200,7 +204,8 @@ final class ArbiterClient implements ArbiterCalls {
             backups.recordNames(record.backup());
         }
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
-        watch.publish(new ArbiterWatch.Status(
+        Saved backup = record == null ? null : record.backup();
+        ArbiterWatch.Status status = new ArbiterWatch.Status(
                 place(),
                 record == null ? 0 : record.generation(),
                 record == null ? 0 : record.leaseMillis(),
@@ -208,7 +213,13 @@ final class ArbiterClient implements ArbiterCalls {
                 known.loss(),
                 known.votersForCommands() > 0,
                 known.hasWorked(),
-                backups.timeOf(record == null ? null : record.backup())));
+                backups.timeOf(backup));
+        watch.publish(status, isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);
+    }
+
+    private boolean isInCrashLoop() {
+        ClusterRecord record = lastRead;
+        return record != null && record.isInCrashLoop(wallMicros.getAsLong());
     }
 
     @Override
@@ -234,6 +245,11 @@ final class ArbiterClient implements ArbiterCalls {
             @Override
             public List<FormerGroups.Copy> find(List<Wanted> logs, @Nullable Path folder) throws IOException {
                 return backups.insisting(() -> false).find(logs, folder);
+            }
+
+            @Override
+            public boolean isAwaited() {
+                return isInCrashLoop();
             }
 
             @Override

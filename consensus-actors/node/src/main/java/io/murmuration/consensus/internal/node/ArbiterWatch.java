@@ -6,7 +6,7 @@ import akka.actor.typed.ExtensionId;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a node has last learned from its arbiter, for operators. Thread-safe. */
+/** What a node has last learned from its arbiter. Thread-safe. */
 public final class ArbiterWatch implements Extension {
 
     /**
@@ -40,6 +40,9 @@ public final class ArbiterWatch implements Extension {
 
     private volatile Optional<Status> status = Optional.empty();
 
+    /** That of the newest backup while the store is in a crash loop. */
+    private volatile long lastingRevision = Long.MAX_VALUE;
+
     private ArbiterWatch() {}
 
     public static ArbiterWatch get(ActorSystem<?> system) {
@@ -51,7 +54,13 @@ public final class ArbiterWatch implements Extension {
         return status;
     }
 
-    void publish(Status now) {
+    /** Returns false for a write that the next crash of a crash loop would undo. */
+    public boolean lasts(long revision) {
+        return revision <= lastingRevision;
+    }
+
+    void publish(Status now, long lasting) {
         status = Optional.of(now);
+        lastingRevision = lasting;
     }
 }

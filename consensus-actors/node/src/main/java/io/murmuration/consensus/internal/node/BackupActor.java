@@ -121,6 +121,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             scheduled = true;
             dueNanos = parts.timing().nowNanos() + untilFirst().toNanos();
         }
+        if (parts.folder().isAwaited() && dueNanos - parts.timing().nowNanos() > RETRY.toNanos()) {
+            dueNanos = parts.timing().nowNanos() + RETRY.toNanos();
+        }
         if (parts.timing().nowNanos() - dueNanos >= 0) {
             busy = true;
             getContext().pipeToSelf(parts.backup().get(), Collected::new);

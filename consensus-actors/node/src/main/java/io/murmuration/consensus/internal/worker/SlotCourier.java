@@ -20,6 +20,7 @@ import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.RangeFollower;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -268,6 +269,11 @@ final class SlotCourier implements Courier.Effects {
     @Override
     public Trials trials() {
         return node.trials;
+    }
+
+    @Override
+    public boolean lasts(long revision) {
+        return ArbiterWatch.get(node.system()).lasts(revision);
     }
 
     @Override
