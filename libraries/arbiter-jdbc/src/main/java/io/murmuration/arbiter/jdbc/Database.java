@@ -83,8 +83,9 @@ final class Database {
     /** The class of the states of messages that are less than a warning. */
     private static final String NOTICE = "00";
 
+    private static final String KEY_IN_USE = "23505";
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
-    private static final List<String> CREATED_BY_ANOTHER = List.of("23505", "42P07", "42710", "42S01");
+    private static final List<String> CREATED_BY_ANOTHER = List.of(KEY_IN_USE, "42P07", "42710", "42S01");
     private static final List<String> ROLLED_BACK = List.of("40001", "40P01");
 
     /** MariaDB's codes for a full disk and a full table, which have no state of their own. */
@@ -250,21 +251,17 @@ final class Database {
 
         /** Returns whether a row has changed. The statement may run twice. */
         boolean update(String sql, Object... values) throws IOException {
-            return run(connection -> execute(connection, sql, values));
+            return run(connection -> confirm(connection, sql, values));
         }
 
         /** Returns false if a row has this key, which may be that of a first attempt. */
         boolean insert(String intoAndValues, Object... values) throws IOException {
-            return run(connection -> {
-                try {
-                    return execute(connection, Dialect.of(connection).insert(intoAndValues), values);
-                } catch (SQLException e) {
-                    if (stateOf(e).equals("23505")) {
-                        return false;
-                    }
-                    throw e;
-                }
-            });
+            return run(connection -> confirm(connection, Dialect.of(connection).insert(intoAndValues), values));
+        }
+
+        /** Writes a part of a file, which the update at its end confirms too. */
+        boolean stage(String sql, Object... values) throws IOException {
+            return run(connection -> execute(connection, sql, values));
         }
 
         /**
@@ -311,7 +308,7 @@ final class Database {
         private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
             Dialect dialect = Dialect.of(connection);
             if (dialect == Dialect.MARIADB) {
-                // A read-only server would take the write of some users, and differ from its primary.
+                // A read-only server takes the writes of some users, and then cannot follow.
                 requirePrimary(connection);
             }
             try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
@@ -330,14 +327,30 @@ final class Database {
                 if (System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(seconds - 1L) / 20 * 19) {
                     throw new NoPrimary(UNCONFIRMED + "its time has run out, as when a standby is away");
                 }
-                if (dialect == Dialect.MARIADB) {
-                    requirePrimary(connection);
-                }
-                if (isRecordInMariaDb(connection) && Dialect.hasGivenUpOnReplicas(connection)) {
-                    throw new Alone();
-                }
                 return hasChanged;
+            } catch (SQLException e) {
+                if (stateOf(e).equals(KEY_IN_USE)) {
+                    return false;
+                }
+                throw e;
             }
+        }
+
+        /** MariaDB gives no warning for a write that its replicas lack. It only counts those. */
+        private boolean confirm(Connection connection, String sql, Object[] values) throws SQLException {
+            if (Dialect.of(connection) != Dialect.MARIADB) {
+                return execute(connection, sql, values);
+            }
+            String before = Dialect.unconfirmedWrites(connection);
+            boolean hasChanged = execute(connection, sql, values);
+            requirePrimary(connection);
+            boolean isAlone = Dialect.hasGivenUpOnReplicas(connection);
+            if (isAlone && seconds == RECORD_SECONDS) {
+                throw new Alone();
+            } else if (!isAlone && !Dialect.unconfirmedWrites(connection).equals(before)) {
+                throw new NoPrimary(UNCONFIRMED + "a wait for the replica was cancelled");
+            }
+            return hasChanged;
         }
 
         private boolean isRecordInMariaDb(Connection connection) throws SQLException {
@@ -354,17 +367,19 @@ final class Database {
         }
 
         /**
-         * Changes a row that has no other use. A write that waits for a replica of MariaDB outlasts
+         * Writes a row that has no other use. A write that waits for a replica of MariaDB outlasts
          * its client and its time limit. This one always locks its row, so one waits for each row.
          */
         private void noteLogin(Connection server) throws SQLException {
             Optional<String> sql = Dialect.of(server).upsertOfVersion();
             if (sql.isPresent()) {
                 String version = UUID.randomUUID().toString();
-                Object[] values = {
-                    "login." + Math.floorMod(version.hashCode(), LOGIN_ROWS), version, new byte[0], version
-                };
-                attempt(server, connection -> execute(connection, sql.get(), values));
+                String name = "login." + Math.floorMod(version.hashCode(), LOGIN_ROWS);
+                Object[] row = {name, version, new byte[0], version};
+                attempt(server, connection -> confirm(connection, sql.get(), row));
+                // A dump that has a row of this name would not load beside it.
+                String delete = "DELETE FROM murmuration_records WHERE name = ?";
+                attempt(server, connection -> execute(connection, delete, new Object[] {name}));
             }
         }
 
@@ -447,7 +462,8 @@ final class Database {
                 statement.execute("SELECT 1 FROM murmuration_records WHERE 1 = 0");
             } catch (SQLException e) {
                 throw NO_TABLE.contains(stateOf(e))
-                        ? new NoPrimary("its tables are gone: restore them, or stop all instances and start new ones")
+                        ? new NoPrimary(
+                                "its tables are gone: restore them, or create them as the manual shows, before a stop")
                         : e;
             }
         }

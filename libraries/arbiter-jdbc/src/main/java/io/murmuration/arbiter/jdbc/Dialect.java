@@ -55,6 +55,18 @@ enum Dialect {
                 : write;
     }
 
+    /**
+     * Returns the statement that deletes files with their chunks. A dump of PostgreSQL adds the
+     * foreign key last, and cannot add it beside chunks without a file.
+     */
+    String deleteFiles(String condition) {
+        String delete = "DELETE FROM murmuration_files WHERE " + condition;
+        return this == POSTGRESQL
+                ? "WITH gone AS (" + delete + " RETURNING id)"
+                        + " DELETE FROM murmuration_chunks WHERE id IN (SELECT id FROM gone)"
+                : delete;
+    }
+
     /** Returns a text that differs between the servers of one database. */
     String server(Connection connection) throws SQLException {
         if (this == OTHER) {
@@ -85,18 +97,31 @@ enum Dialect {
 
     /**
      * Returns whether MariaDB or MySQL confirms writes alone, after a timeout of semi-synchronous
-     * replication. That ends only when a replica has caught up.
+     * replication, or as it is set to wait for no absent replica. That ends when one has caught up.
      */
     static boolean hasGivenUpOnReplicas(Connection connection) throws SQLException {
-        String named = " WHERE Variable_name IN ('rpl_semi_sync_master_%1$s', 'rpl_semi_sync_source_%1$s')";
-        return hasRow(connection, "SHOW GLOBAL VARIABLES" + named.formatted("enabled") + " AND Value = 'ON'")
-                && hasRow(connection, "SHOW GLOBAL STATUS" + named.formatted("status") + " AND Value = 'OFF'");
+        return has(connection, "VARIABLES", "enabled", "ON")
+                && (has(connection, "STATUS", "status", "OFF")
+                        || (has(connection, "STATUS", "clients", "0")
+                                && has(connection, "VARIABLES", "wait_no_slave", "OFF")));
     }
 
-    private static boolean hasRow(Connection connection, String sql) throws SQLException {
+    /** Returns a text that changes when a commit of MariaDB or MySQL ends without a replica. */
+    static String unconfirmedWrites(Connection connection) throws SQLException {
+        return semiSync(connection, "STATUS", "no_tx");
+    }
+
+    private static boolean has(Connection connection, String list, String name, String value) throws SQLException {
+        return semiSync(connection, list, name).equals(value);
+    }
+
+    /** Returns a setting or figure of semi-synchronous replication; empty if there is none. */
+    private static String semiSync(Connection connection, String list, String name) throws SQLException {
+        String sql =
+                "SHOW GLOBAL %1$s WHERE Variable_name IN ('rpl_semi_sync_master_%2$s', 'rpl_semi_sync_source_%2$s')";
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            return row.next();
+                ResultSet row = statement.executeQuery(sql.formatted(list, name))) {
+            return row.next() ? row.getString(2) : "";
         }
     }
 

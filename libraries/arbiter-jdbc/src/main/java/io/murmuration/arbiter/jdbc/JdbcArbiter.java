@@ -172,7 +172,7 @@ final class JdbcArbiter implements Arbiter {
         void store() throws IOException {
             deleteLeftovers(Leftover.FILES_KEPT);
             String row = "INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)";
-            write(() -> session.insert(row, id, file, System.currentTimeMillis()));
+            write(() -> session.stage(session.dialect().insert(row), id, file, System.currentTimeMillis()));
             try {
                 Parts.split(content, PART_BYTES, (place, bytes, length, last) -> add(place, bytes, length));
                 if (!write(() -> session.update("UPDATE murmuration_files SET chunks = ? WHERE id = ?", chunks, id))) {
@@ -200,8 +200,8 @@ final class JdbcArbiter implements Arbiter {
                 values.addAll(
                         List.of(id, chunks++, Arrays.copyOfRange(bytes, from, Math.min(length, from + rowBytes))));
             }
-            write(() -> session.insert(rows.toString(), values.toArray()));
-            write(() -> session.update(
+            write(() -> session.stage(session.dialect().insert(rows.toString()), values.toArray()));
+            write(() -> session.stage(
                     "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id));
             if (part == 0) {
                 session.prepareVacuum();
@@ -263,7 +263,7 @@ final class JdbcArbiter implements Arbiter {
         }
 
         private void deleteUnfinished(String which) throws IOException {
-            session.update("DELETE FROM murmuration_files WHERE id = ? AND chunks IS NULL", which);
+            session.update(session.dialect().deleteFiles("id = ? AND chunks IS NULL"), which);
         }
     }
 
@@ -355,7 +355,7 @@ final class JdbcArbiter implements Arbiter {
     public void delete(String file) throws IOException {
         Arbiters.checkName(file);
         try (Session session = database.session(Database.FILE_SECONDS)) {
-            session.update("DELETE FROM murmuration_files WHERE name = ? AND chunks IS NOT NULL", file);
+            session.update(session.dialect().deleteFiles("name = ? AND chunks IS NOT NULL"), file);
         }
     }
 

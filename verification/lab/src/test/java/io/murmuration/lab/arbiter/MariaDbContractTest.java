@@ -14,12 +14,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("process")
 @Tag("slow")
@@ -118,8 +122,10 @@ class MariaDbContractTest extends SqlContract {
         }
     }
 
-    @Test
-    void aServerThatHasGivenUpOnItsReplicaFailsASwapAndTakesABackup(@TempDir Path folder) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"timeout = 10", "wait_no_slave = OFF"})
+    void aServerThatHasGivenUpOnItsReplicaFailsASwapAndTakesABackup(String setting, @TempDir Path folder)
+            throws Exception {
         int at = LocalServer.freePorts(1).get(0);
         LocalServer primary = start(folder, at, List.of("--log-bin=log", "--server-id=1"));
         try (primary) {
@@ -129,7 +135,7 @@ class MariaDbContractTest extends SqlContract {
 
             execute(
                     urlOf(at, ""),
-                    "SET GLOBAL rpl_semi_sync_master_timeout = 10, GLOBAL rpl_semi_sync_master_enabled = ON");
+                    "SET GLOBAL rpl_semi_sync_master_" + setting + ", GLOBAL rpl_semi_sync_master_enabled = ON");
 
             assertThatIOException()
                     .isThrownBy(() -> own.swap("r", version, bytes("b")))
@@ -165,6 +171,36 @@ class MariaDbContractTest extends SqlContract {
                             .isBetween(1L, 16L));
             execute(urlOf(at, ""), "SET GLOBAL rpl_semi_sync_master_enabled = OFF");
         }
+    }
+
+    @Test
+    void aWriteWhoseWaitForTheReplicaIsKilledFails(@TempDir Path folder) throws Exception {
+        int at = LocalServer.freePorts(1).get(0);
+        LocalServer primary = start(folder, at, List.of("--log-bin=log", "--server-id=1"));
+        try (primary) {
+            execute(urlOf(at, ""), "CREATE DATABASE shop");
+            Arbiter leader = closedLater(Arbiters.open(urlOf(at, "shop"), system));
+            Arbiter last = closedLater(Arbiters.open(urlOf(at, "shop"), system));
+            String version = leader.swap("r", null, bytes("a")).orElseThrow();
+            execute(urlOf(at, ""), WAIT_FOR_REPLICA);
+
+            assertThat(failureAmongKills(at, () -> leader.swap("r", version, bytes("b"))))
+                    .hasMessageContaining("was cancelled");
+            assertThat(failureAmongKills(at, () -> last.put("f", out -> out.write(7))))
+                    .hasMessageContaining("was cancelled");
+        }
+    }
+
+    private static Throwable failureAmongKills(int at, ThrowingCallable write) {
+        CompletableFuture<Throwable> failure = CompletableFuture.supplyAsync(() -> catchThrowable(write));
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            execute(
+                    urlOf(at, ""),
+                    "BEGIN NOT ATOMIC FOR waiter IN (SELECT query_id FROM information_schema.processlist"
+                            + " WHERE state LIKE 'Waiting for semi%') DO KILL QUERY ID waiter.query_id; END FOR; END");
+            return failure.isDone();
+        });
+        return failure.join();
     }
 
     @Test

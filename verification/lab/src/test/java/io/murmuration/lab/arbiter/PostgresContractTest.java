@@ -98,6 +98,20 @@ class PostgresContractTest extends SqlContract {
                 "INSERT INTO murmuration_records VALUES ('r', '1', 'a')",
                 "ALTER TABLE murmuration_records ADD PRIMARY KEY (name)"));
         assertThat(textOf("r")).isEqualTo("a");
+        assertThat(count("murmuration_records"))
+                .as("rows, with those of logins")
+                .isOne();
+    }
+
+    @Test
+    void aFileIsDeletedWithItsChunksBeforeADumpHasAddedTheForeignKey() throws Exception {
+        arbiter.put("f", out -> out.write(random(LARGE)));
+        execute(List.of("ALTER TABLE murmuration_chunks DROP CONSTRAINT murmuration_chunks_id_fkey"));
+
+        arbiter.delete("f");
+
+        assertThat(arbiter.list("")).isEmpty();
+        assertThat(count("murmuration_chunks")).isZero();
     }
 
     /** Returns the scheme of a URL, its hosts, and the rest. */
