@@ -29,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>An item may end the process that handles it, and then would end that of each next holder of
  * the slot. So one that the former holder may have been handling is <em>on trial</em>: a failure is
  * stored before its delivery, and taken back if it only has to wait. {@link Trials} keeps it apart
- * from other such items, and remembers the failure if that cannot be taken back. If crashes
- * keep taking the whole store back to a backup, the delivery waits until a backup has that failure.
+ * from other such items, and remembers the failure if that cannot be taken back.
+ *
+ * <p>In a <em>crash loop</em>, each crash takes the whole store back to a backup. The first trial
+ * of a visit then waits until a backup has its failure. If that failure is found again, any item of
+ * the visit may be the cause, so each of them is tried like that.
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
@@ -69,9 +72,9 @@ public final class Courier {
         /** Returns those of this process. */
         Trials trials();
 
-        /** Returns false for a write that a crash of this process is likely to undo. */
-        default boolean lasts(long revision) {
-            return true;
+        /** Returns the revision that the next crash of a crash loop leaves; else {@link #NEVER}. */
+        default long lastingRevision() {
+            return NEVER;
         }
 
         /** An item has failed for the last time. */
@@ -124,7 +127,7 @@ public final class Courier {
         NONE,
         /** It is being written. */
         OPENING,
-        /** It is written, and does not {@linkplain Effects#lasts last} yet. */
+        /** It is written, and waits for a backup. */
         UNSAVED,
         OPEN,
         /** It is being taken back. */
@@ -173,6 +176,12 @@ public final class Courier {
         String error;
 
         Trial trial = Trial.NONE;
+
+        /** Whether a trial of it has begun. */
+        boolean hasTried;
+
+        /** Whether it has met a failure from a former holder in a crash loop. */
+        boolean isCareful;
 
         /** Whether it is among the {@link Trials} of its node. */
         boolean takesRoom;
@@ -448,12 +457,14 @@ public final class Courier {
     /** A message behind another one was not begun, so a backlog costs few further writes. */
     private boolean isSuspect(Visit visit, Item item) {
         Pending.Progress progress = item.value().progress();
-        boolean wasDue = progress.dueMillis() <= startMillis && (item.isReminder() || !visit.hasPassedMessage);
+        boolean mayHaveBegun = item.isReminder() || !visit.hasPassedMessage || visit.isCareful;
+        boolean wasDue = progress.dueMillis() <= startMillis && mayHaveBegun;
         return item.hasNoTryLeft() || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0));
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
         int failures = item.value().progress().failures();
+        visit.isCareful |= failures > 0 && effects.lastingRevision() != NEVER;
         if (item.hasNoTryLeft()) {
             fail(visit, item, ENDS_NODES, nowMillis);
         } else if (failures > 0 && !effects.trials().begin(visit, failures, nowMillis)) {
@@ -471,7 +482,8 @@ public final class Courier {
     private void open(Visit visit, long nowMillis) {
         if (visit.isWithdrawn) {
             lookAgain(visit, nowMillis);
-        } else if (lasts(visit)) {
+        } else if (lasts(visit) || (visit.hasTried && !visit.isCareful)) {
+            visit.hasTried = true;
             visit.trial = Trial.OPEN;
             deliver(visit, Objects.requireNonNull(visit.item), nowMillis);
         } else {
@@ -482,7 +494,7 @@ public final class Courier {
     }
 
     private boolean lasts(Visit visit) {
-        return effects.lasts(Objects.requireNonNull(visit.item).revision());
+        return Objects.requireNonNull(visit.item).revision() <= effects.lastingRevision();
     }
 
     private void fail(Visit visit, Item item, String why, long nowMillis) {

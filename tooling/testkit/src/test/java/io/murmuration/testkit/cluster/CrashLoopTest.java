@@ -2,18 +2,23 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorRef;
 import io.murmuration.consensus.Effect;
 import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.membership.WireMessage;
 import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,91 +28,144 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class CrashLoopTest {
 
-    private static final Duration DUE = Duration.ofSeconds(30);
+    private static final Duration DUE = Duration.ofSeconds(20);
+    private static final String FATAL = "fatal";
 
-    record Command(boolean isReminder) implements WireMessage {}
+    sealed interface Command extends WireMessage {}
 
-    record State(int reminders) {}
+    record Remind(String name, String text) implements Command {}
+
+    /** Ends its process if that is its text. */
+    record Note(String text) implements Command {}
+
+    record Read(ActorRef<String> replyTo) implements Command {}
+
+    record Notes(String texts) {}
 
     @TempDir
     private Path folder;
 
     private final List<Instance> doomed = new CopyOnWriteArrayList<>();
-    private final List<String> reminded = new CopyOnWriteArrayList<>();
     private final List<WorkerEvent> events = new CopyOnWriteArrayList<>();
 
-    private Entities<Command> entities(Instance at) {
-        EntityType<Command> type = EntityType.durable(
-                "bell", Command.class, 4, State.class, () -> new State(0), (entity, state, command) -> {
-                    if (!command.isReminder()) {
-                        return Effect.save(state).remind("r", DUE, new Command(true));
-                    }
-                    reminded.add(entity.id());
-                    if (entity.id().equals("fatal")) {
-                        // Nothing leaves the process from here on.
-                        at.process.pause();
-                        doomed.add(at);
-                    }
-                    return Effect.save(new State(state.reminders() + 1));
-                });
-        return at.coordination.entities(type.withListener(events::add));
+    private Platform platform() {
+        return new Platform("transient = on\nexpect = 1\nbackup.every = 1h\narbiter.url = \"" + folder + "\"");
     }
 
-    /** Returns a platform without instances, whose last backup has a reminder for each id. */
-    private Platform withReminders(String every, String... ids) {
-        Platform platform = new Platform(
-                "transient = on\nexpect = 1\nbackup.every = " + every + "\narbiter.url = \"" + folder + "\"");
-        platform.atStart = this::entities;
-        Entities<Command> entities = entities(platform.start(1).get(0));
-        List.of(ids).forEach(id -> entities.entity(id).tell(new Command(false)));
+    private EntityType<Command> type(Instance at) {
+        return EntityType.durable(
+                        "notes",
+                        Command.class,
+                        4,
+                        Notes.class,
+                        () -> new Notes(""),
+                        (entity, notes, command) -> handle(at, notes, command))
+                .withListener(events::add);
+    }
+
+    private Entities<Command> entities(Instance at) {
+        return at.coordination.entities(type(at));
+    }
+
+    private Effect handle(Instance at, Notes notes, Command command) {
+        if (command instanceof Remind remind) {
+            return Effect.none().remind(remind.name(), DUE, new Note(remind.text()));
+        } else if (command instanceof Read read) {
+            return Effect.none().thenReply(read.replyTo(), notes.texts());
+        }
+        String text = ((Note) command).text();
+        if (text.equals(FATAL)) {
+            // Nothing leaves the process from here on.
+            at.process.pause();
+            doomed.add(at);
+        }
+        return Effect.save(new Notes(notes.texts() + text));
+    }
+
+    /** Leaves a final backup in which these texts are overdue for ann, and one for bob. */
+    private void store(Platform platform, boolean asReminders, List<String> texts) {
+        Instance first = platform.start(1).get(0);
+        Entities<Command> entities = first.coordination.entities(
+                asReminders ? type(first) : type(first).withTag("no", "node"));
+        for (int i = 0; i <= texts.size(); i++) {
+            EntityRef<Command> entity = entities.entity(i < texts.size() ? "ann" : "bob");
+            String text = i < texts.size() ? texts.get(i) : "b";
+            platform.await(entity.send(asReminders ? new Remind("r" + (100 + i), text) : new Note(text)));
+        }
         platform.pass(DUE.dividedBy(2));
         platform.stop(platform.running);
-        return platform;
+        platform.pass(DUE);
     }
 
-    private List<WorkerEvent> setAside() {
-        return events.stream().filter(WorkerEvent.SetAside.class::isInstance).toList();
+    private String notesOf(Platform platform, String id) {
+        return platform.await(entities(platform.running.get(0)).entity(id).ask(Read::new, Duration.ofSeconds(30)));
+    }
+
+    /** Replaces the instances when all have crashed, until they live. Returns the crashes. */
+    private int outlast(Platform platform, int instances) {
+        platform.atStart = this::entities;
+        int crashes = 0;
+        for (int calm = 0; calm < 12 && crashes < 30; calm++) {
+            if (platform.running.isEmpty()) {
+                platform.launch(instances, "");
+            }
+            Duration step = platform.elapsed().plusSeconds(10);
+            platform.awaitExactly(() -> !doomed.isEmpty() || platform.elapsed().compareTo(step) > 0);
+            calm = doomed.isEmpty() ? calm : 0;
+            crashes += doomed.size();
+            platform.crash(doomed);
+            doomed.clear();
+        }
+        return crashes;
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1m", "2, 1m", "1, 1h"})
-    void aReminderThatEndsEachOfThemIsSetAside(int instances, String every) {
-        try (Platform platform = withReminders(every, "fatal", "ann", "bob", "cy")) {
-            int crashes = 0;
-            while (setAside().isEmpty() && crashes < 15) {
-                if (platform.running.isEmpty()) {
-                    platform.launch(instances, "");
-                }
-                Duration end = platform.elapsed().plusMinutes(10);
-                while (doomed.isEmpty() && setAside().isEmpty()) {
-                    Duration step = platform.elapsed().plusSeconds(10);
-                    assertThat(step).as("the reminder comes again").isLessThan(end);
-                    platform.awaitExactly(
-                            () -> !doomed.isEmpty() || platform.elapsed().compareTo(step) > 0);
-                }
-                crashes += doomed.size();
-                platform.crash(doomed);
-                doomed.clear();
-            }
-            platform.pass(Duration.ofMinutes(5));
+    @CsvSource({
+        "1, true, fatal, '', 1",
+        "2, true, fatal, '', 1",
+        "1, true, a b fatal c, abc, 1",
+        "1, false, a b fatal c, abc, 1",
+        "2, false, a b fatal c, abc, 1",
+        "1, false, fatal fatal c, c, 2"
+    })
+    void whatEndsEachOfThemIsSetAsideAndTheRestTakesEffect(
+            int instances, boolean asReminders, String texts, String rest, int fatal) {
+        try (Platform platform = platform()) {
+            store(platform, asReminders, List.of(texts.split(" ")));
 
-            assertThat(setAside()).singleElement().asString().contains("fatal");
-            assertThat(reminded).contains("ann", "bob", "cy");
-            assertThat(crashes).isLessThanOrEqualTo(5 + 2 * instances);
+            assertThat(outlast(platform, instances)).isBetween(5 * fatal, 5 * fatal + 3 * instances);
+
+            assertThat(notesOf(platform, "ann")).isEqualTo(rest);
+            assertThat(notesOf(platform, "bob")).isEqualTo("b");
+            assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
         }
     }
 
-    @Test
-    void afterOneCrashNoReminderWaitsForABackup() {
-        try (Platform platform = withReminders("1h", "ann")) {
-            platform.start(1);
-            platform.crash(platform.running);
-            assertThat(reminded).isEmpty();
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, true", "2, false"})
+    void afterCrashesOfAnotherCauseABacklogWaitsLittleAndOldBackupsStay(int crashes, boolean asReminders)
+            throws IOException {
+        try (Platform platform = platform()) {
+            store(platform, asReminders, Collections.nCopies(100, "a"));
+            for (int i = 0; i < crashes; i++) {
+                platform.start(1);
+                platform.await(platform.running.get(0).coordination.kv().put("key", "lost"));
+                platform.crash(platform.running);
+            }
+            List<Path> before = backups();
 
+            platform.atStart = this::entities;
             platform.start(1);
-            platform.pass(Duration.ofSeconds(30));
+            platform.pass(Duration.ofSeconds(45));
 
-            assertThat(reminded).containsExactly("ann");
+            assertThat(notesOf(platform, "ann")).hasSize(100);
+            assertThat(backups()).containsAll(before).hasSizeLessThanOrEqualTo(before.size() + 2);
+        }
+    }
+
+    private List<Path> backups() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.toString().endsWith(".backup")).toList();
         }
     }
 }

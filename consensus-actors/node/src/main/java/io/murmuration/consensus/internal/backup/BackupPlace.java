@@ -45,7 +45,7 @@ public interface BackupPlace {
     /** Writes a backup, deletes those that are no longer kept, and returns its file. */
     String save(Backup backup) throws IOException;
 
-    /** Returns whether work may wait for the next backup, which then comes within a minute. */
+    /** Returns whether work may wait for the next backup, which then comes within seconds. */
     default boolean isAwaited() {
         return false;
     }

@@ -68,7 +68,17 @@ public final class TransientBackups {
      * @param surplus the backups that are no longer kept once the record names this one. They were
      *     listed before that swap, so they are in the place that has the record
      */
-    public record Written(Saved saved, List<String> surplus) {}
+    public record Written(Saved saved, List<String> surplus) {
+
+        /** Returns this with one more backup that is no longer kept. */
+        public Written replacing(Saved former) {
+            List<String> more = new ArrayList<>(surplus);
+            if (!former.file().equals(saved.file())) {
+                more.add(former.file());
+            }
+            return new Written(saved, more);
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(TransientBackups.class);
     private static final int BUFFER_BYTES = 1 << 16;

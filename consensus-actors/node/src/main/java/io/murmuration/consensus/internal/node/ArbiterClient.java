@@ -231,6 +231,9 @@ final class ArbiterClient implements ArbiterCalls {
     BackupPlace backups(Consumer<StoredBackup> saved) {
         return new BackupPlace() {
 
+            /** The last one in a crash loop. The next replaces it, so that older ones stay. */
+            private @Nullable Saved extra;
+
             @Override
             public Optional<Instant> newest() throws IOException {
                 return backups.newest();
@@ -263,7 +266,10 @@ final class ArbiterClient implements ArbiterCalls {
                     throw new IOException(whyNoBackup);
                 }
                 backups.refuseIfForeign(backup, recorded());
-                Written next = backups.save(backup, bytes -> {});
+                Written written = backups.save(backup, bytes -> {});
+                boolean replaces = isAwaited() && backup.head().missing().isEmpty();
+                Written next = replaces && extra != null ? written.replacing(extra) : written;
+                extra = isAwaited() ? written.saved() : null;
                 node.execute(() -> saved.accept(new Kept(next, backup.revision())));
                 return backups.locate(next.saved().file());
             }

@@ -40,7 +40,6 @@ public final class ArbiterWatch implements Extension {
 
     private volatile Optional<Status> status = Optional.empty();
 
-    /** That of the newest backup while the store is in a crash loop. */
     private volatile long lastingRevision = Long.MAX_VALUE;
 
     private ArbiterWatch() {}
@@ -54,9 +53,9 @@ public final class ArbiterWatch implements Extension {
         return status;
     }
 
-    /** Returns false for a write that the next crash of a crash loop would undo. */
-    public boolean lasts(long revision) {
-        return revision <= lastingRevision;
+    /** Returns the revision of the newest backup in a crash loop, and else the highest one. */
+    public long lastingRevision() {
+        return lastingRevision;
     }
 
     void publish(Status now, long lasting) {

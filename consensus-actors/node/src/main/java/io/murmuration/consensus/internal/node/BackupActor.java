@@ -83,6 +83,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
 
     private long dueNanos;
 
+    /** Before a backup that is awaited. Such backups take at most half of the time. */
+    private long leastPauseNanos = TICK.toNanos();
+
     private BackupActor(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
         this.parts = parts;
@@ -121,8 +124,8 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             scheduled = true;
             dueNanos = parts.timing().nowNanos() + untilFirst().toNanos();
         }
-        if (parts.folder().isAwaited() && dueNanos - parts.timing().nowNanos() > RETRY.toNanos()) {
-            dueNanos = parts.timing().nowNanos() + RETRY.toNanos();
+        if (parts.folder().isAwaited() && dueNanos - parts.timing().nowNanos() > leastPauseNanos) {
+            dueNanos = parts.timing().nowNanos() + leastPauseNanos;
         }
         if (parts.timing().nowNanos() - dueNanos >= 0) {
             busy = true;
@@ -166,7 +169,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             long beganNanos = parts.timing().nowNanos();
             String file = parts.folder().save(backup);
             hasSavedWithFullDisk = isDiskFull;
-            warnIfSlow(Duration.ofNanos(parts.timing().nowNanos() - beganNanos));
+            long tookNanos = parts.timing().nowNanos() - beganNanos;
+            leastPauseNanos = Math.max(TICK.toNanos(), tookNanos);
+            warnIfSlow(Duration.ofNanos(tookNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
             if (!backup.head().missing().isEmpty()) {
                 LOG.warn(
@@ -209,6 +214,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     private Behavior<Command> failed(String why) {
         Duration wait = parts.every().compareTo(RETRY) < 0 ? parts.every() : RETRY;
         dueNanos = parts.timing().nowNanos() + wait.toNanos();
+        leastPauseNanos = wait.toNanos();
         LOG.error("backup failed: next-try-in={} reason={}", wait, why);
         parts.events().accept(new ReplicaHostCommand.SavedBackup(new CoordinationEvent.BackedUp("", why)));
         return this;

@@ -272,8 +272,8 @@ final class SlotCourier implements Courier.Effects {
     }
 
     @Override
-    public boolean lasts(long revision) {
-        return ArbiterWatch.get(node.system()).lasts(revision);
+    public long lastingRevision() {
+        return ArbiterWatch.get(node.system()).lastingRevision();
     }
 
     @Override
