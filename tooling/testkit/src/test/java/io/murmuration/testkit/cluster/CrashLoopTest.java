@@ -49,7 +49,8 @@ class CrashLoopTest {
     private final List<WorkerEvent> events = new CopyOnWriteArrayList<>();
 
     private Platform platform() {
-        return new Platform("transient = on\nexpect = 1\nbackup.every = 1h\narbiter.url = \"" + folder + "\"");
+        return new Platform(
+                "transient = on\nexpect = 1\nbackup { every = 1h, keep = 2 }\narbiter.url = \"" + folder + "\"");
     }
 
     private EntityType<Command> type(Instance at) {
@@ -159,7 +160,7 @@ class CrashLoopTest {
             platform.pass(Duration.ofSeconds(45));
 
             assertThat(notesOf(platform, "ann")).hasSize(100);
-            assertThat(backups()).containsAll(before).hasSizeLessThanOrEqualTo(before.size() + 2);
+            assertThat(backups()).containsAnyElementsOf(before).hasSizeLessThanOrEqualTo(2);
         }
     }
 

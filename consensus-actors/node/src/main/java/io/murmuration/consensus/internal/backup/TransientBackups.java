@@ -70,13 +70,14 @@ public final class TransientBackups {
      */
     public record Written(Saved saved, List<String> surplus) {
 
-        /** Returns this with one more backup that is no longer kept. */
+        /** Returns this with a backup that goes, so that the newest of the surplus can stay. */
         public Written replacing(Saved former) {
-            List<String> more = new ArrayList<>(surplus);
-            if (!former.file().equals(saved.file())) {
-                more.add(former.file());
+            if (former.file().equals(saved.file())) {
+                return this;
             }
-            return new Written(saved, more);
+            List<String> going = new ArrayList<>(surplus.subList(0, Math.max(0, surplus.size() - 1)));
+            going.add(former.file());
+            return new Written(saved, going);
         }
     }
 
