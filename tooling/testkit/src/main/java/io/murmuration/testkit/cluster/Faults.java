@@ -118,7 +118,8 @@ public final class Faults {
 
     /**
      * Kills a node as SIGKILL would: it stops at once, its connections break, and its written data
-     * stays. Its observers know of it within 100 ms.
+     * stays. Its observers know of it within 100 ms. In the first four seconds after a start they
+     * can need half a second more, as they have not yet measured their round trips.
      */
     public void crash(Node node) {
         if (node.state() == State.CRASHED) {

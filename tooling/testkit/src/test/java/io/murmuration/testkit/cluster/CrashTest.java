@@ -26,7 +26,8 @@ class CrashTest {
 
     private static Cluster start(int nodes, String config) {
         Cluster cluster = Cluster.start(new ClusterSettings(nodes, 33, config));
-        cluster.time().advance(Duration.ofSeconds(1));
+        // A node probes one member a second, and waits longer for one that it has not probed yet.
+        cluster.time().advance(Duration.ofSeconds(nodes));
         return cluster;
     }
 
