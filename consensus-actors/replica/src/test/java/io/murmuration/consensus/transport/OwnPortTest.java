@@ -10,6 +10,7 @@ import io.murmuration.consensus.transport.TestTransport.Received;
 import io.murmuration.consensus.transport.TestTransport.Unreachable;
 import io.murmuration.consensus.wire.Handshake;
 import io.murmuration.consensus.wire.Packet;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,8 @@ class OwnPortTest {
     void aClosedPortIsReportedAndThenRefuses() throws InterruptedException {
         connect();
         port.close();
+        // The JDK closes a channel only once its selector has let go of it.
+        assertThat(port.loop().awaitTermination(1, TimeUnit.MINUTES)).isTrue();
 
         assertThat(client.next(Unreachable.class).refused()).isFalse();
         client.send(port, query(2));
