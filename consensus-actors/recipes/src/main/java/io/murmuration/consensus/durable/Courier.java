@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a <em>crash loop</em>, each crash takes the whole store back to a backup. The first trial
  * of a visit then waits until a backup has its failure. If that failure is found again, any item of
- * the visit may be the cause, so each of them is tried like that.
+ * the visit may be the cause, so each of them is tried like that. So is what it may have sent: a
+ * crash would else take its success back, and count against it.
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
@@ -209,6 +210,9 @@ public final class Courier {
     /** The visits whose trial is {@link Trial#UNSAVED}, the oldest first. */
     private final ArrayDeque<Visit> unsaved = new ArrayDeque<>();
 
+    /** The entities that wait for room among the trials, with the failures of their items. */
+    private final Map<String, Integer> withoutRoom = new LinkedHashMap<>();
+
     /** The appointments of visits that are repeated, the oldest first. */
     private final TreeSet<Appointment> repeated =
             new TreeSet<>(Comparator.comparingLong(Appointment::sinceMillis).thenComparing(Appointment::id));
@@ -320,16 +324,28 @@ public final class Courier {
         while (!unsaved.isEmpty() && lasts(unsaved.element())) {
             open(unsaved.remove(), nowMillis);
         }
+        offerRoom(nowMillis);
         if (placed.size() >= atOnce) {
             placed.removeIf(visit -> visit.deliveredMillis != 0 && nowMillis - visit.deliveredMillis >= SLOW_MILLIS);
         }
         while (nextMillis() <= nowMillis) {
             Appointment first = agenda.first();
             cancel(first);
+            withoutRoom.remove(first.id());
             Visit visit = new Visit(first.id(), Math.min(first.sinceMillis(), first.dueMillis()), first.pauses());
             visits.put(visit.id, visit);
             placed.add(visit);
             effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis));
+        }
+    }
+
+    /** Those who wait for room would else come back together, and one would get it each time. */
+    private void offerRoom(long nowMillis) {
+        if (!withoutRoom.isEmpty()) {
+            Map.Entry<String, Integer> first = withoutRoom.entrySet().iterator().next();
+            if (!visits.containsKey(first.getKey()) && effects.trials().hasRoom(first.getValue(), nowMillis)) {
+                expect(first.getKey(), nowMillis, nowMillis);
+            }
         }
     }
 
@@ -425,7 +441,7 @@ public final class Courier {
             keep(visit, nowMillis);
         } else if (item.isSkipped(startMillis)) {
             write(visit, item.handled(startMillis - 1));
-        } else if (isSuspect(visit, item)) {
+        } else if (isSuspect(visit, item) || isNewSuspect(item, nowMillis)) {
             tryOut(visit, item, nowMillis);
         } else {
             deliver(visit, item, nowMillis);
@@ -445,7 +461,7 @@ public final class Courier {
     private void leaveRoom(Visit visit) {
         if (visit.takesRoom) {
             visit.takesRoom = false;
-            effects.trials().end(visit);
+            effects.trials().end(visit, tickedMillis);
         }
     }
 
@@ -462,6 +478,13 @@ public final class Courier {
         return item.hasNoTryLeft() || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0));
     }
 
+    /** An item that no former holder has had can still repeat what has ended that holder. */
+    private boolean isNewSuspect(Item item, long nowMillis) {
+        return item.followsSkipped(startMillis)
+                || (item.revision() > effects.lastingRevision()
+                        && effects.trials().areRecent(nowMillis));
+    }
+
     private void tryOut(Visit visit, Item item, long nowMillis) {
         int failures = item.value().progress().failures();
         visit.isCareful |= failures > 0 && effects.lastingRevision() != NEVER;
@@ -469,6 +492,7 @@ public final class Courier {
             fail(visit, item, ENDS_NODES, nowMillis);
         } else if (failures > 0 && !effects.trials().begin(visit, failures, nowMillis)) {
             visit.heldDepth = Pending.Source.DEEPEST;
+            withoutRoom.putIfAbsent(visit.id, failures);
             postpone(visit, "it has failed before, and waits while others that have failed are tried", nowMillis);
         } else {
             visit.takesRoom = failures > 0;

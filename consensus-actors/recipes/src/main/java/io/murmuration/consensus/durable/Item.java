@@ -38,10 +38,21 @@ public record Item(Bytes name, long revision, Pending value) {
 
     /** Returns whether its tick has passed before its slot started, and is to be left out. */
     boolean isSkipped(long sinceMillis) {
+        return wasMissed(sinceMillis, 0);
+    }
+
+    /** Returns whether the tick before it was left out, which may have ended the former holder. */
+    boolean followsSkipped(long sinceMillis) {
+        return wasMissed(sinceMillis, 1);
+    }
+
+    /** A tick that has failed was not missed. To leave it out would forget its failures. */
+    private boolean wasMissed(long sinceMillis, int periodsAgo) {
         Pending.Repetition repetition = value.repetition();
         return repetition != null
                 && repetition.missed() == MissedTicks.SKIP
-                && value.progress().tickMillis() < sinceMillis;
+                && value.progress().failures() == 0
+                && value.progress().tickMillis() - periodsAgo * repetition.periodMillis() < sinceMillis;
     }
 
     /** Returns what becomes of it when it has been handled, or skipped, at this time. */

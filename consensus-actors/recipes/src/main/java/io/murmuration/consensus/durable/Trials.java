@@ -3,6 +3,7 @@ package io.murmuration.consensus.durable;
 import io.murmuration.consensus.api.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps apart the items that are on trial at one node, in all its slots and types. If the process
@@ -20,6 +21,9 @@ public final class Trials {
     static final long PATIENCE_MILLIS = 3_600_000;
 
     private static final int ROOM = 64;
+
+    /** By then, a backup of a crash loop has the outcome of a trial. */
+    private static final long RECENT_MILLIS = 60_000;
 
     private record Share(int room, long sinceMillis) {}
 
@@ -43,6 +47,8 @@ public final class Trials {
 
     private final Map<Key, Advance> advances = new LinkedHashMap<>();
 
+    private @Nullable Long endedMillis;
+
     /**
      * Begins a trial, or returns false if it has to wait.
      *
@@ -50,21 +56,34 @@ public final class Trials {
      * @param failures of its item; at least 1
      */
     synchronized boolean begin(Object trial, int failures, long nowMillis) {
+        if (!hasRoom(failures, nowMillis)) {
+            return false;
+        }
+        open.put(trial, new Share(room(failures), nowMillis));
+        return true;
+    }
+
+    synchronized boolean hasRoom(int failures, long nowMillis) {
         open.values().removeIf(share -> Math.abs(nowMillis - share.sinceMillis()) >= PATIENCE_MILLIS);
-        int room = switch (failures) {
+        return open.values().stream().mapToInt(Share::room).sum() + room(failures) <= ROOM;
+    }
+
+    private static int room(int failures) {
+        return switch (failures) {
             case 1 -> 1;
             case 2 -> ROOM / 8;
             default -> ROOM;
         };
-        if (open.values().stream().mapToInt(Share::room).sum() + room > ROOM) {
-            return false;
-        }
-        open.put(trial, new Share(room, nowMillis));
-        return true;
     }
 
-    synchronized void end(Object trial) {
+    synchronized void end(Object trial, long nowMillis) {
         open.remove(trial);
+        endedMillis = nowMillis;
+    }
+
+    /** Returns whether an item that has failed before is on trial, or was a moment ago. */
+    synchronized boolean areRecent(long nowMillis) {
+        return !open.isEmpty() || (endedMillis != null && Math.abs(nowMillis - endedMillis) < RECENT_MILLIS);
     }
 
     /** This process is about to store a failure of an item in advance. */

@@ -24,14 +24,19 @@ class CourierTest implements Courier.Effects {
             new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, 10, this);
 
     private void inherit(int failures) {
+        inherit(3, new Pending.Progress(5, 5, failures), MissedTicks.LATEST);
+    }
+
+    private void meet(long revision, Pending.Progress progress, MissedTicks missed) {
         Pending reminder = new Pending(
-                new Pending.Progress(5, 5, failures),
-                new Pending.Repetition(1_000, MissedTicks.LATEST),
-                "",
-                new Payload(1, "", "", Bytes.of("tick")));
+                progress, new Pending.Repetition(1_000, missed), "", new Payload(1, "", "", Bytes.of("tick")));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
-        Item item = new Item(EntityKeys.reminder("r"), 3, reminder);
+        Item item = new Item(EntityKeys.reminder("r"), revision, reminder);
         courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER), LATER);
+    }
+
+    private void inherit(long revision, Pending.Progress progress, MissedTicks missed) {
+        meet(revision, progress, missed);
         courier.written("ann", new EntityCommand.Result(8, EntityCommand.Verdict.DONE, 0), LATER);
     }
 
@@ -66,6 +71,47 @@ class CourierTest implements Courier.Effects {
         inherit(Item.MAX_FAILURES);
 
         assertThat(written).containsExactly("set aside");
+    }
+
+    @Test
+    void aMissedTickIsLeftOut() {
+        inherit(3, Pending.Progress.at(5), MissedTicks.SKIP);
+
+        assertThat(written).containsExactly("0 failures");
+    }
+
+    @Test
+    void theTickAfterItIsOnTrial() {
+        inherit(8, Pending.Progress.at(1_005), MissedTicks.SKIP);
+
+        assertThat(written).containsExactly("1 failures", "delivered");
+    }
+
+    @Test
+    void aLaterTickIsNot() {
+        meet(9, Pending.Progress.at(2_005), MissedTicks.SKIP);
+
+        assertThat(written).containsExactly("delivered");
+    }
+
+    @Test
+    void aTickThatHasFailedIsNotLeftOut() {
+        inherit(3, new Pending.Progress(5, 5, 1), MissedTicks.SKIP);
+
+        assertThat(written).containsExactly("2 failures", "delivered");
+    }
+
+    @Test
+    void anItemThatWaitsForItsTrialIsVisitedAsSoonAsThereIsRoom() {
+        trials.begin("another", 3, LATER);
+        meet(3, new Pending.Progress(5, 5, 3), MissedTicks.LATEST);
+        courier.tick(LATER + 1);
+        assertThat(heldDepths).hasSize(1);
+
+        trials.end("another", LATER + 2);
+        courier.tick(LATER + 2);
+
+        assertThat(heldDepths).hasSize(2);
     }
 
     @Test

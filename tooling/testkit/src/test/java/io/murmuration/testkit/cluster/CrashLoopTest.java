@@ -8,6 +8,7 @@ import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.membership.WireMessage;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,9 +33,14 @@ class CrashLoopTest {
     private static final Duration DUE = Duration.ofSeconds(20);
     private static final String FATAL = "fatal";
 
+    /** Sends a fatal note to another entity. */
+    private static final String FORWARD = "forward";
+
     sealed interface Command extends WireMessage {}
 
     record Remind(String name, String text) implements Command {}
+
+    record Repeat(String text) implements Command {}
 
     /** Ends its process if that is its text. */
     record Note(String text) implements Command {}
@@ -71,11 +78,16 @@ class CrashLoopTest {
     private Effect handle(Instance at, Notes notes, Command command) {
         if (command instanceof Remind remind) {
             return Effect.none().remind(remind.name(), DUE, new Note(remind.text()));
+        } else if (command instanceof Repeat repeat) {
+            return Effect.none().remindEvery("r", DUE, new Note(repeat.text()), MissedTicks.SKIP);
         } else if (command instanceof Read read) {
             return Effect.none().thenReply(read.replyTo(), notes.texts());
         }
         String text = ((Note) command).text();
-        if (text.equals(FATAL)) {
+        if (text.equals(FORWARD)) {
+            return Effect.save(new Notes(notes.texts() + text))
+                    .send(entities(at).entity("carl"), new Note(FATAL));
+        } else if (text.equals(FATAL)) {
             // Nothing leaves the process from here on.
             at.process.pause();
             doomed.add(at);
@@ -138,6 +150,32 @@ class CrashLoopTest {
 
             assertThat(notesOf(platform, "ann")).isEqualTo(rest);
             assertThat(notesOf(platform, "bob")).isEqualTo("b");
+            assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false"})
+    void whatHasSentTheFatalMessageTakesEffect(int instances, boolean asReminders) {
+        try (Platform platform = platform()) {
+            store(platform, asReminders, List.of(FORWARD, "a"));
+
+            assertThat(outlast(platform, instances)).isBetween(5, 12);
+
+            assertThat(notesOf(platform, "ann")).isEqualTo(FORWARD + "a");
+            assertThat(notesOf(platform, "carl")).isEmpty();
+        }
+    }
+
+    @Test
+    void aFatalReminderThatSkipsMissedTicksIsSetAside() {
+        try (Platform platform = platform()) {
+            platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL)));
+            platform.pass(DUE.dividedBy(2));
+            platform.stop(platform.running);
+
+            assertThat(outlast(platform, 1)).isBetween(5, 12);
+
             assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
         }
     }
