@@ -441,7 +441,7 @@ public final class Courier {
             keep(visit, nowMillis);
         } else if (item.isSkipped(startMillis)) {
             write(visit, item.handled(startMillis - 1));
-        } else if (isSuspect(visit, item) || isNewSuspect(item, nowMillis)) {
+        } else if (isSuspect(visit, item)) {
             tryOut(visit, item, nowMillis);
         } else {
             deliver(visit, item, nowMillis);
@@ -475,14 +475,16 @@ public final class Courier {
         Pending.Progress progress = item.value().progress();
         boolean mayHaveBegun = item.isReminder() || !visit.hasPassedMessage || visit.isCareful;
         boolean wasDue = progress.dueMillis() <= startMillis && mayHaveBegun;
-        return item.hasNoTryLeft() || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0));
+        return item.hasNoTryLeft()
+                || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
+                || isNewSuspect(item);
     }
 
     /** An item that no former holder has had can still repeat what has ended that holder. */
-    private boolean isNewSuspect(Item item, long nowMillis) {
+    private boolean isNewSuspect(Item item) {
         return item.followsSkipped(startMillis)
                 || (item.revision() > effects.lastingRevision()
-                        && effects.trials().areRecent(nowMillis));
+                        && effects.trials().areRecent(tickedMillis));
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
