@@ -28,7 +28,7 @@ public final class ArbiterDataSource {
      * Sets the data source of a node, before or after its start. Until then, the node behaves as
      * if the database were away. Any thread may call this.
      *
-     * <p>The node keeps one connection for itself, and borrows another for each backup. It uses
+     * <p>The node keeps two connections for itself, one for its record and one for backups. It uses
      * them on its own threads, outside the application's transactions. Close the data source only
      * after the node has stopped.
      */

@@ -90,6 +90,10 @@ final class Connector {
         return isInAHurry;
     }
 
+    boolean isDataSource() {
+        return isDataSource;
+    }
+
     boolean hasSeveralHosts() {
         return hosts.size() > 1;
     }
@@ -127,6 +131,7 @@ final class Connector {
         private final Check check;
         private final CompletableFuture<Link> result = new CompletableFuture<>();
         private final List<Thread> threads = new ArrayList<>();
+        private volatile boolean hasConnected;
 
         Login(Check check) {
             this.check = check;
@@ -149,6 +154,7 @@ final class Connector {
         private void connect(int place, CompletableFuture<Void> ended) {
             try {
                 Link link = new Link(hosts.get(place).connect());
+                hasConnected = true;
                 boolean isTaken = false;
                 try {
                     String kind = link.connection.getClass().getName();
@@ -193,12 +199,21 @@ final class Connector {
                 if (tries.size() > 1) {
                     throw new SQLException(reasons(tries), e);
                 } else if (e.getCause() instanceof TimeoutException) {
-                    throw new SQLTimeoutException("the login has got no answer", e);
+                    throw new SQLTimeoutException("the login has got no answer" + suspect(), e);
                 }
                 throw e.getCause() instanceof SQLException failure
                         ? failure
                         : new SQLException(String.valueOf(e.getCause()), e);
             }
+        }
+
+        private String suspect() {
+            if (hasConnected) {
+                return ", as when a standby is away";
+            }
+            return isDataSource
+                    ? " from the pool of the DataSource, whose connections are all in use or do not reach the database"
+                    : "";
         }
     }
 

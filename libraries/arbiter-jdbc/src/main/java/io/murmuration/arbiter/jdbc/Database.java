@@ -2,6 +2,7 @@ package io.murmuration.arbiter.jdbc;
 
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +81,13 @@ final class Database {
     private static final int LOGIN_ROWS = 16;
 
     private static final int MAPS_SECONDS = 2;
+
+    /** How long the server may be silent when the kept connection is checked. */
+    private static final int CHECK_SECONDS = 3;
+
+    /** How often that is checked without a use, so that no firewall or server ends it as idle. */
+    private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final String UNCONFIRMED = "a write is not confirmed: ";
 
     /** The class of the states of messages that are less than a warning. */
@@ -94,6 +104,7 @@ final class Database {
     private final String shown;
     private final Secrets secrets;
     private final Connector connector;
+    private final Kept kept = new Kept();
 
     /** The {@link Link#server} that is used; null before the first login. */
     private volatile @Nullable String primary;
@@ -116,7 +127,19 @@ final class Database {
 
     /** Returns a session that connects when it is used. */
     Session session(int seconds) {
-        return new Session(seconds);
+        return new Session(seconds, seconds == FILE_SECONDS && connector.isDataSource() ? kept : null);
+    }
+
+    /** Gets or checks the connection for files in the background, if that is due. */
+    void prepareForFiles() {
+        if (connector.isDataSource()) {
+            kept.tend();
+        }
+    }
+
+    /** Gives back the connection for files, at the latest when its statement ends. */
+    void close() {
+        kept.close();
     }
 
     @Override
@@ -180,6 +203,27 @@ final class Database {
         }
     }
 
+    /** Returns whether a connection that was kept would pass a login to the known server. */
+    private boolean isStillFit(Link link) {
+        try {
+            link.limit(CHECK_SECONDS);
+            if (!link.server().equals(primary) || !link.connection.isValid(CHECK_SECONDS)) {
+                return false;
+            }
+            requirePrimary(link.connection);
+            if (isInDoubt) {
+                link.limit(RECORD_SECONDS);
+                confirms(link, false);
+                isInDoubt = false;
+            }
+            link.limit(FILE_SECONDS);
+            return true;
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("the connection for files is replaced: reason={}", secrets.text(e));
+            return false;
+        }
+    }
+
     private static void requirePrimary(Connection connection) throws SQLException {
         if (Dialect.of(connection).isStandby(connection)) {
             throw new NoPrimary("the server is a standby or read-only, and only the primary has the present state");
@@ -218,14 +262,91 @@ final class Database {
         }
     }
 
+    /**
+     * The connection for files that a node keeps of a data source, as a busy pool lends none in
+     * time for a final backup. Calls take turns by the statement, so they may overlap and nest.
+     */
+    private final class Kept {
+
+        private final Session session = new Session(FILE_SECONDS, null);
+        private final ReentrantLock turn = new ReentrantLock(true);
+        private final AtomicBoolean isTended = new AtomicBoolean();
+        private volatile long dueNanos = System.nanoTime();
+        private volatile boolean isClosed;
+
+        /** Returns false if a slow statement or login has the turn, and after the close. */
+        boolean takesTurn() throws InterruptedIOException {
+            try {
+                return !isClosed && turn.tryLock(1, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while waiting for the arbiter " + shown);
+            }
+        }
+
+        /** Ends the turn that the caller has taken. */
+        <T> T run(Work<T> work, boolean needsCheck) throws IOException {
+            try {
+                if (needsCheck && session.open != null && !isStillFit(session.open)) {
+                    session.open.abort();
+                    session.close();
+                }
+                return session.run(work);
+            } finally {
+                dueNanos = System.nanoTime() + (session.open == null ? 0 : CHECK_EVERY_NANOS);
+                turn.unlock();
+                if (isClosed) {
+                    close();
+                }
+            }
+        }
+
+        void tend() {
+            if (!isClosed && System.nanoTime() - dueNanos >= 0 && isTended.compareAndSet(false, true)) {
+                Thread thread = new Thread(this::check, "murmuration-arbiter-files");
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
+
+        private void check() {
+            try {
+                if (!isClosed && turn.tryLock()) {
+                    run(connection -> true, true);
+                }
+            } catch (IOException e) {
+                LOG.debug("no connection is kept for files: reason={}", e.getMessage());
+            } finally {
+                isTended.set(false);
+            }
+        }
+
+        void close() {
+            isClosed = true;
+            if (turn.tryLock()) {
+                try {
+                    session.close();
+                } finally {
+                    turn.unlock();
+                }
+            }
+        }
+    }
+
     /** One connection, which is replaced after a failure. One thread uses it at a time. */
     final class Session implements AutoCloseable {
 
         private final int seconds;
+
+        /** What this session prefers to a connection of its own. */
+        private final @Nullable Kept shared;
+
+        private boolean hasUsedShared;
         private @Nullable Link open;
 
-        private Session(int seconds) {
+        private Session(int seconds, @Nullable Kept shared) {
             this.seconds = seconds;
+            this.shared = shared;
         }
 
         <T> List<T> query(String sql, Row<T> row, Object... values) throws IOException {
@@ -384,7 +505,14 @@ final class Database {
         }
 
         private <T> T run(Work<T> work) throws IOException {
+            if (open == null && shared != null && shared.takesTurn()) {
+                boolean isFirst = !hasUsedShared;
+                hasUsedShared = true;
+                return shared.run(work, isFirst);
+            }
             if (open != null && !open.server().equals(primary)) {
+                // Giving it back as it came would wait for a server that may have gone.
+                open.abort();
                 close();
             }
             while (true) {
@@ -398,6 +526,9 @@ final class Database {
                     if (open != null && (e instanceof NoPrimary || isSilence(e) || isLost(e))) {
                         isInDoubt = true;
                         open.abort();
+                    } else if (this == kept.session) {
+                        // The connection still works, and the caller may make room and go on.
+                        throw failure(e);
                     }
                     close();
                     if (!wasIdle || !isLost(e)) {

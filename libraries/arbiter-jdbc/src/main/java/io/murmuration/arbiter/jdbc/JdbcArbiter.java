@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * once its row has their number. No transaction outlasts a statement, so a node that stalls holds
  * no lock.
  *
- * <p>Records have a connection that stays open, so that a busy pool delays no renewal.
+ * <p>Records have a connection that stays open, so that a busy pool delays no renewal. Files have
+ * another if there is a data source. Each node takes that early, as it may write the final backup.
  */
 final class JdbcArbiter implements Arbiter {
 
@@ -59,7 +60,9 @@ final class JdbcArbiter implements Arbiter {
             }
         }
         try {
-            return read(records, record);
+            Optional<Stored> found = read(records, record);
+            database.prepareForFiles();
+            return found;
         } finally {
             endTurn();
         }
@@ -91,6 +94,7 @@ final class JdbcArbiter implements Arbiter {
                             bytes,
                             record,
                             expected);
+            database.prepareForFiles();
             return done ? Optional.of(version) : Optional.empty();
         } finally {
             endTurn();
@@ -122,6 +126,7 @@ final class JdbcArbiter implements Arbiter {
     @Override
     public void close() {
         closed = true;
+        database.close();
         if (turn.tryLock()) {
             try {
                 records.close();

@@ -76,7 +76,9 @@ class DatabaseTest {
         }));
 
         try (Database.Session session = database.session(Database.RECORD_SECONDS)) {
-            assertThatIOException().isThrownBy(() -> session.update("")).withMessageContaining("has got no answer");
+            assertThatIOException()
+                    .isThrownBy(() -> session.update(""))
+                    .withMessageContaining("no answer from the pool");
             assertThat(logins).as("requests of a node that does not stop").hasValue(1);
             assertThatIOException().isThrownBy(() -> session.update("")).withMessageContaining("the second login");
         } finally {

@@ -182,9 +182,11 @@ class PostgresContractTest extends SqlContract {
             pool.setDataSource(address);
             pool.setMinimumIdle(0);
             ArbiterDataSource.set(system, pool);
-            pooled.read("r");
+            pooled.list("");
 
             address.setUrl(urlAt(hostOf(former)));
+            execute(List.of("SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity"
+                    + " WHERE datname = current_database() AND pid <> pg_backend_pid()"));
             assertThatIOException().isThrownBy(() -> pooled.list("")).withMessageContaining("is not confirmed");
 
             address.setUrl(url());

@@ -246,7 +246,7 @@ abstract class SqlContract extends ServerContract {
         assertThat(arbiter.list("")).containsExactly(whole.get(0), whole.get(1), next);
     }
 
-    private HikariDataSource pool(int size) {
+    HikariDataSource pool(int size) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url(port(), "test"));
         pool.setAutoCommit(false);
@@ -258,7 +258,7 @@ abstract class SqlContract extends ServerContract {
 
     @Test
     void aPoolThatTheApplicationExhaustsAndRollsBackDoesNotAffectRecords() throws Exception {
-        try (HikariDataSource pool = pool(2)) {
+        try (HikariDataSource pool = pool(3)) {
             try (Arbiter pooled = Arbiters.open("datasource", system)) {
                 String version = pooled.swap("r", null, bytes("a")).orElseThrow();
                 pooled.put("f", out -> out.write(7));
@@ -269,9 +269,38 @@ abstract class SqlContract extends ServerContract {
                 }
             }
 
-            assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+            awaitLent(pool, 0);
             assertThat(textOf("r")).isEqualTo("b");
             assertThat(contentOf("f")).containsExactly(7);
+        }
+    }
+
+    private static void awaitLent(HikariDataSource pool, int connections) {
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> pool.getHikariPoolMXBean().getActiveConnections() == connections);
+    }
+
+    @Test
+    void aPoolThatTheApplicationExhaustsHoldsUpNoBackupEvenIfThatMustMakeRoom() throws Exception {
+        try (HikariDataSource pool = pool(3);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pooled.read("r");
+            awaitLent(pool, 2);
+            execute(fullAt(10));
+            TransientBackups backups = new TransientBackups(pooled, "shop", 24);
+
+            try (Connection application = pool.getConnection()) {
+                // The pool lends no more, not even a connection that the arbiter gives back.
+                pool.getHikariConfigMXBean().setMaximumPoolSize(1);
+                pool.getHikariPoolMXBean().softEvictConnections();
+                List<String> saved = List.of(save(backups, 1), save(backups, 2), save(backups, 3));
+
+                try (InputStream in = pooled.get(saved.get(2))) {
+                    assertThat(in.read()).isNotNegative();
+                    assertThat(pooled.list("")).isEqualTo(saved.subList(1, 3));
+                }
+                assertThat(application.getAutoCommit()).isFalse();
+            }
         }
     }
 
@@ -286,7 +315,7 @@ abstract class SqlContract extends ServerContract {
             // The pool checks only a connection that has been idle for half a second.
             await().atMost(Duration.ofSeconds(60))
                     .during(Duration.ofSeconds(1))
-                    .until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 20);
+                    .until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 19);
             pool.getHikariConfigMXBean().setConnectionTimeout(waits);
             pool.getHikariConfigMXBean().setValidationTimeout(checks);
             relay.vanish();
@@ -303,7 +332,7 @@ abstract class SqlContract extends ServerContract {
 
     @Test
     void aRaceOfSerializableConnectionsHasOneWinnerAndNoFailure() throws Exception {
-        try (HikariDataSource pool = pool(RACERS)) {
+        try (HikariDataSource pool = pool(2 * RACERS)) {
             List<Arbiter> clients = racers().stream()
                     .map(each -> closedLater(Arbiters.open("datasource", system)))
                     .toList();
@@ -314,7 +343,7 @@ abstract class SqlContract extends ServerContract {
                         .filteredOn(Optional::isPresent)
                         .hasSize(1);
             }
-            assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isEqualTo(RACERS);
+            awaitLent(pool, 2 * RACERS);
         }
     }
 
