@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,17 @@ final class Database {
         }
     }
 
+    /** The connection leads to the wrong place. It is ended, so that no pool lends it again. */
+    static class Unfit extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        Unfit(String reason) {
+            super(reason);
+        }
+    }
+
     /** The server answers, and may not be the present primary. */
-    private static class NoPrimary extends SQLException {
+    private static class NoPrimary extends Unfit {
         private static final long serialVersionUID = 1;
 
         NoPrimary(String reason) {
@@ -105,6 +115,7 @@ final class Database {
     private final Secrets secrets;
     private final Connector connector;
     private final Kept kept = new Kept();
+    private final Schema schema = new Schema();
 
     /** The {@link Link#server} that is used; null before the first login. */
     private volatile @Nullable String primary;
@@ -123,6 +134,11 @@ final class Database {
 
     void hurry() {
         connector.hurry();
+    }
+
+    /** Notes the name that a call is about, or its beginning. */
+    void note(String name) {
+        schema.note(name);
     }
 
     /** Returns a session that connects when it is used. */
@@ -169,6 +185,10 @@ final class Database {
         try {
             link.open(RECORD_SECONDS);
             requirePrimary(link.connection);
+            if (connector.isDataSource()) {
+                schema.choose(
+                        link.connection, qualifier -> create(link.connection, sql -> Schema.qualify(sql, qualifier)));
+            }
             String known = primary;
             boolean isOther = known != null && !known.equals(link.server());
             boolean isSure = true;
@@ -182,7 +202,7 @@ final class Database {
             }
             link.limit(seconds);
             return isSure;
-        } catch (NoPrimary e) {
+        } catch (Unfit e) {
             link.abort();
             throw e;
         }
@@ -221,6 +241,18 @@ final class Database {
         } catch (SQLException | RuntimeException e) {
             LOG.debug("the connection for files is replaced: reason={}", secrets.text(e));
             return false;
+        }
+    }
+
+    private static void create(Connection connection, UnaryOperator<String> qualify) throws SQLException {
+        for (String table : Dialect.of(connection).tables()) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(qualify.apply(table));
+            } catch (SQLException e) {
+                if (!CREATED_BY_ANOTHER.contains(stateOf(e))) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -351,7 +383,7 @@ final class Database {
 
         <T> List<T> query(String sql, Row<T> row, Object... values) throws IOException {
             return run(connection -> {
-                try (PreparedStatement statement = connection.prepareStatement(sql);
+                try (PreparedStatement statement = connection.prepareStatement(schema.qualify(sql));
                         ResultSet rows = fill(statement, values).executeQuery()) {
                     List<T> all = new ArrayList<>();
                     while (rows.next()) {
@@ -406,14 +438,14 @@ final class Database {
 
         private void vacuum(String condition, String sql, int limitSeconds) {
             try {
-                String owns = "SELECT 1 FROM pg_class WHERE oid = 'murmuration_chunks'::regclass"
-                        + " AND pg_has_role(relowner, 'USAGE')";
+                String owns = "SELECT 1 FROM pg_class WHERE oid = ?::text::regclass AND pg_has_role(relowner, 'USAGE')";
                 if (dialect() == Dialect.POSTGRESQL
-                        && !query(owns + condition, row -> true).isEmpty()) {
+                        && !query(owns + condition, row -> true, schema.qualify("murmuration_chunks"))
+                                .isEmpty()) {
                     run(connection -> {
                         try (Statement statement = connection.createStatement()) {
                             statement.setQueryTimeout(limitSeconds);
-                            return statement.execute(sql);
+                            return statement.execute(schema.qualify(sql));
                         }
                     });
                 }
@@ -432,7 +464,7 @@ final class Database {
                 // A read-only server takes the writes of some users, and then cannot follow.
                 requirePrimary(connection);
             }
-            try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
+            try (PreparedStatement statement = connection.prepareStatement(schema.qualify(dialect.confirmed(sql)))) {
                 long began = System.nanoTime();
                 boolean hasChanged = fill(statement, values).execute()
                         ? statement.getResultSet().next()
@@ -577,20 +609,12 @@ final class Database {
             if (hasSeenRecords && !connector.isInAHurry()) {
                 requireRecords(connection);
             }
-            for (String table : Dialect.of(connection).tables()) {
-                try (Statement statement = connection.createStatement()) {
-                    statement.execute(table);
-                } catch (SQLException e) {
-                    if (!CREATED_BY_ANOTHER.contains(stateOf(e))) {
-                        throw e;
-                    }
-                }
-            }
+            create(connection, schema::qualify);
         }
 
-        private static void requireRecords(Connection connection) throws SQLException {
+        private void requireRecords(Connection connection) throws SQLException {
             try (Statement statement = connection.createStatement()) {
-                statement.execute("SELECT 1 FROM murmuration_records WHERE 1 = 0");
+                statement.execute(schema.qualify("SELECT 1 FROM murmuration_records WHERE 1 = 0"));
             } catch (SQLException e) {
                 throw NO_TABLE.contains(stateOf(e))
                         ? new NoPrimary(

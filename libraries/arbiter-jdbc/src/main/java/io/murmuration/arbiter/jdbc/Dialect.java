@@ -67,6 +67,24 @@ enum Dialect {
                 : delete;
     }
 
+    /** Returns the query for the quoted schema in which a connection finds or creates tables. */
+    String ownSchema() {
+        return this == POSTGRESQL
+                ? "SELECT COALESCE((SELECT relnamespace::regnamespace::text FROM pg_class"
+                        + " WHERE oid = to_regclass('murmuration_records')), quote_ident(current_schema()))"
+                : "SELECT " + quoted("DATABASE()");
+    }
+
+    /** Returns the query for the quoted schemas in which the user sees a table of records. */
+    String schemasWithRecords() {
+        return "SELECT " + quoted("table_schema")
+                + " FROM information_schema.tables WHERE table_name = 'murmuration_records'";
+    }
+
+    private String quoted(String name) {
+        return this == POSTGRESQL ? "quote_ident(" + name + ")" : "CONCAT('`', REPLACE(" + name + ", '`', '``'), '`')";
+    }
+
     /** Returns a text that differs between the servers of one database. */
     String server(Connection connection) throws SQLException {
         if (this == OTHER) {

@@ -52,7 +52,7 @@ final class JdbcArbiter implements Arbiter {
 
     @Override
     public Optional<Stored> read(String record) throws IOException {
-        Arbiters.checkName(record);
+        database.note(Arbiters.checkName(record));
         if (!takesTurn(READ_WAIT_SECONDS)) {
             // An earlier call holds the shared connection, whose server may have gone.
             try (Session own = database.session(Database.RECORD_SECONDS)) {
@@ -77,6 +77,7 @@ final class JdbcArbiter implements Arbiter {
     @Override
     public Optional<String> swap(String record, @Nullable String expected, byte[] bytes) throws IOException {
         Arbiters.checkRecord(record, bytes);
+        database.note(record);
         String version = UUID.randomUUID().toString();
         if (!takesTurn(Database.RECORD_SECONDS)) {
             throw database.failure("an earlier call still waits for its answer");
@@ -138,7 +139,7 @@ final class JdbcArbiter implements Arbiter {
 
     @Override
     public void put(String file, Content content) throws IOException {
-        Arbiters.checkName(file);
+        database.note(Arbiters.checkName(file));
         try (Session session = database.session(Database.FILE_SECONDS)) {
             new Upload(session, file, content).store();
         }
@@ -276,7 +277,7 @@ final class JdbcArbiter implements Arbiter {
 
     @Override
     public InputStream get(String file) throws IOException {
-        Arbiters.checkName(file);
+        database.note(Arbiters.checkName(file));
         List<Whole> found;
         try (Session session = database.session(Database.FILE_SECONDS)) {
             found = session.query(
@@ -358,7 +359,7 @@ final class JdbcArbiter implements Arbiter {
 
     @Override
     public void delete(String file) throws IOException {
-        Arbiters.checkName(file);
+        database.note(Arbiters.checkName(file));
         try (Session session = database.session(Database.FILE_SECONDS)) {
             session.update(session.dialect().deleteFiles("name = ? AND chunks IS NOT NULL"), file);
         }
@@ -366,6 +367,7 @@ final class JdbcArbiter implements Arbiter {
 
     @Override
     public List<String> list(String prefix) throws IOException {
+        database.note(prefix);
         try (Session session = database.session(Database.FILE_SECONDS)) {
             String sql = "SELECT DISTINCT name FROM murmuration_files WHERE chunks IS NOT NULL";
             return session.query(sql, row -> row.getString(1)).stream()

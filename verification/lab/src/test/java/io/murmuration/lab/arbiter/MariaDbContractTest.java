@@ -11,6 +11,8 @@ import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -254,6 +256,17 @@ class MariaDbContractTest extends SqlContract {
     @Override
     String createUser(String name) {
         return "CREATE USER " + name + " IDENTIFIED BY '" + PASSWORD + "'";
+    }
+
+    @Override
+    String createSchema(String name) throws SQLException {
+        execute(administration(), "CREATE DATABASE `" + name + "`");
+        return "`" + name + "`";
+    }
+
+    @Override
+    void switchSchema(Connection connection, String name) throws SQLException {
+        connection.setCatalog(name);
     }
 
     @Override

@@ -75,6 +75,17 @@ class PostgresContractTest extends SqlContract {
         return "CREATE USER " + name + "; REVOKE CREATE ON SCHEMA public FROM PUBLIC";
     }
 
+    @Override
+    String createSchema(String name) throws SQLException {
+        execute(List.of("CREATE SCHEMA \"" + name + "\""));
+        return name.matches("\\w+") ? name : "\"" + name + "\"";
+    }
+
+    @Override
+    void switchSchema(Connection connection, String name) throws SQLException {
+        connection.setSchema(name);
+    }
+
     @Test
     void aReadOnlyServerIsRefused() {
         String readOnly = url() + "&options=-c%20default_transaction_read_only%3Don";

@@ -58,6 +58,11 @@ abstract class SqlContract extends ServerContract {
     /** Returns the statement that creates a user, who has no rights. */
     abstract String createUser(String name);
 
+    /** Creates a schema that the connections of this test can switch to, and returns it quoted. */
+    abstract String createSchema(String name) throws SQLException;
+
+    abstract void switchSchema(Connection connection, String name) throws SQLException;
+
     String options() {
         return "";
     }
@@ -246,7 +251,9 @@ abstract class SqlContract extends ServerContract {
         assertThat(arbiter.list("")).containsExactly(whole.get(0), whole.get(1), next);
     }
 
-    HikariDataSource pool(int size) {
+    HikariDataSource pool(int size) throws IOException {
+        // This creates the tables, as MariaDB has the same names in the databases of other tests.
+        arbiter.read("r");
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url(port(), "test"));
         pool.setAutoCommit(false);
@@ -302,6 +309,73 @@ abstract class SqlContract extends ServerContract {
                 assertThat(application.getAutoCommit()).isFalse();
             }
         }
+    }
+
+    /** Has the data source lend connections in this schema from now on. */
+    private void lendIn(String schema) {
+        ArbiterDataSource.set(system, new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = DriverManager.getConnection(url(relay.port(), "test"));
+                switchSchema(connection, schema);
+                return connection;
+            }
+        });
+    }
+
+    @Test
+    void aNodeStaysInItsSchemaWhereverItsLaterConnectionsAre() throws Exception {
+        String own = createSchema("Own's " + database);
+        String other = createSchema("other_" + database);
+        Arbiter pooled = closedLater(Arbiters.open("datasource", system));
+        lendIn("Own's " + database);
+        String version = pooled.swap("stays.record", null, bytes("a")).orElseThrow();
+        pooled.list("stays.");
+
+        lendIn("other_" + database);
+        relay.cut();
+        relay.heal();
+        pooled.hurry();
+        pooled.put("stays.final", out -> out.write(7));
+
+        assertThat(count(own + ".murmuration_chunks")).isOne();
+        assertThat(pooled.swap("stays.record", version, bytes("b"))).isPresent();
+        assertThatIOException().isThrownBy(() -> count(other + ".murmuration_records"));
+    }
+
+    @Test
+    void aNodeFoundsNoClusterBesideTheSchemaThatHasItsRecord() throws Exception {
+        String own = createSchema("own_" + database);
+        String other = createSchema("other_" + database);
+        lendIn("own_" + database);
+        closedLater(Arbiters.open("datasource", system)).swap("one.test", null, bytes("a"));
+        Arbiter next = closedLater(Arbiters.open("datasource", system));
+
+        lendIn("other_" + database);
+        assertThatIOException().isThrownBy(() -> next.read("one.record")).withMessageContainingAll(own, other);
+        assertThatIOException().isThrownBy(() -> count(other + ".murmuration_records"));
+
+        closedLater(Arbiters.open("datasource", system)).swap("another.record", null, bytes("a"));
+        assertThatIOException().isThrownBy(() -> next.list("one.")).withMessageContainingAll(own, other);
+
+        lendIn("own_" + database);
+        assertThat(next.read("one.test")).isPresent();
+    }
+
+    @Test
+    void clustersOfOneNameStaySeparateInSchemasThatHaveTheirTables() throws Exception {
+        create("twin.record", "first");
+        String second = createSchema("second_" + database);
+        lendIn("second_" + database);
+        // This creates the tables.
+        closedLater(Arbiters.open("datasource", system)).read("none.record");
+
+        closedLater(Arbiters.open("datasource", system)).swap("twin.record", null, bytes("second"));
+
+        Arbiter next = closedLater(Arbiters.open("datasource", system));
+        assertThat(next.read("twin.record").orElseThrow().bytes()).isEqualTo(bytes("second"));
+        assertThat(count(second + ".murmuration_records")).isOne();
+        assertThat(textOf("twin.record")).isEqualTo("first");
     }
 
     @ParameterizedTest
