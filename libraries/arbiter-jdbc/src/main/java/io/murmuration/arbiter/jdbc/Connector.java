@@ -153,25 +153,49 @@ final class Connector {
 
         private void connect(int place, CompletableFuture<Void> ended) {
             try {
-                Link link = new Link(hosts.get(place).connect());
-                hasConnected = true;
-                boolean isTaken = false;
-                try {
-                    String kind = link.connection.getClass().getName();
-                    isPool = isDataSource && DRIVERS.stream().noneMatch(kind::startsWith);
-                    first = check.admit(link) ? place : (place + 1) % hosts.size();
-                    silent.remove(place);
-                    isTaken = result.complete(link);
-                } finally {
-                    if (!isTaken) {
-                        link.close();
-                    }
-                }
+                takeFit(place);
                 ended.complete(null);
             } catch (SQLException | RuntimeException | LinkageError e) {
                 ended.completeExceptionally(e);
             } finally {
                 requests.decrementAndGet();
+            }
+        }
+
+        /**
+         * After a switchover, a pool lends all its connections to the former primary before a new
+         * one. Only a stop ends them without a pause: while there is no primary, that would leave
+         * the application none to read with.
+         */
+        private void takeFit(int place) throws SQLException {
+            long began = System.nanoTime();
+            while (true) {
+                try {
+                    take(place);
+                    return;
+                } catch (Database.Unfit e) {
+                    boolean isLate = System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(HEAD_START_MILLIS);
+                    if (!isInAHurry || !isPool || isLate || result.isDone()) {
+                        throw e;
+                    }
+                }
+            }
+        }
+
+        private void take(int place) throws SQLException {
+            Link link = new Link(hosts.get(place).connect());
+            hasConnected = true;
+            boolean isTaken = false;
+            try {
+                String kind = link.connection.getClass().getName();
+                isPool = isDataSource && DRIVERS.stream().noneMatch(kind::startsWith);
+                first = check.admit(link) ? place : (place + 1) % hosts.size();
+                silent.remove(place);
+                isTaken = result.complete(link);
+            } finally {
+                if (!isTaken) {
+                    link.close();
+                }
             }
         }
 

@@ -96,6 +96,25 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
+    void aNodeThatStopsGetsPastThePooledConnectionsToAReadOnlyServerInOneCall() throws Exception {
+        try (HikariDataSource pool = pool(10);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            PGSimpleDataSource address = new PGSimpleDataSource();
+            address.setUrl(url() + "&options=-c%20default_transaction_read_only%3Don");
+            pool.setDataSource(address);
+            pool.getConnection().close();
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 10);
+            address.setOptions("");
+
+            pooled.hurry();
+            pooled.put("f", out -> out.write(7));
+
+            assertThat(contentOf("f")).containsExactly(7);
+        }
+    }
+
+    @Test
     void aTableThatADumpStillLoadsGetsNoRow() throws Exception {
         create("r", "a");
         execute(List.of(DROP_TABLES));
