@@ -99,10 +99,12 @@ final class Database {
     private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final String UNCONFIRMED = "a write is not confirmed: ";
+    private static final String OUT_OF_TIME = UNCONFIRMED + "its time has run out, as when a standby is away";
 
     /** The class of the states of messages that are less than a warning. */
     private static final String NOTICE = "00";
 
+    private static final String CANCELLED = "57014";
     private static final String KEY_IN_USE = "23505";
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
     private static final List<String> CREATED_BY_ANOTHER = List.of(KEY_IN_USE, "42P07", "42710", "42S01");
@@ -219,7 +221,8 @@ final class Database {
             if (isFull(e) || (e instanceof Alone && (!isOther || connector.isInAHurry()))) {
                 return false;
             }
-            throw e;
+            // The write may wait for the row of an earlier login, which waits for the standby.
+            throw Session.isSilence(e) || stateOf(e).equals(CANCELLED) ? new NoPrimary(OUT_OF_TIME) : e;
         }
     }
 
@@ -478,7 +481,7 @@ final class Database {
                 }
                 // The server's clock may be 5 % faster.
                 if (System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(seconds - 1L) / 20 * 19) {
-                    throw new NoPrimary(UNCONFIRMED + "its time has run out, as when a standby is away");
+                    throw new NoPrimary(OUT_OF_TIME);
                 }
                 return hasChanged;
             } catch (SQLException e) {

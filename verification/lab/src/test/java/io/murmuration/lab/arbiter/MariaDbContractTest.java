@@ -164,7 +164,7 @@ class MariaDbContractTest extends SqlContract {
                     .toList();
 
             assertThat(race(nodes, (node, number) -> catchThrowable(() -> node.read("r"))))
-                    .doesNotContainNull();
+                    .allSatisfy(failure -> assertThat(failure).hasMessageContaining("a standby is away"));
 
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(count(
