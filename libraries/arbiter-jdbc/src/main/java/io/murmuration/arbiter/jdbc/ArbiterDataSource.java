@@ -5,6 +5,7 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -42,5 +43,25 @@ public final class ArbiterDataSource {
             throw new SQLException("the application has not called ArbiterDataSource.set yet");
         }
         return source.getConnection();
+    }
+
+    /** Returns the setting {@code schema} of HikariCP; empty without it, or for another pool. */
+    static Optional<String> schemaOfPool(ActorSystem<?> system) {
+        DataSource source = ID.apply(system).source;
+        if (source == null) {
+            return Optional.empty();
+        }
+        try {
+            // The application brings the pool.
+            Class<?> hikari = Class.forName(
+                    "com.zaxxer.hikari.HikariDataSource",
+                    false,
+                    system.dynamicAccess().classLoader());
+            return hikari.getMethod("getSchema").invoke(source.unwrap(hikari)) instanceof String name
+                    ? Optional.of(name)
+                    : Optional.empty();
+        } catch (ReflectiveOperationException | SQLException | RuntimeException anotherPool) {
+            return Optional.empty();
+        }
     }
 }

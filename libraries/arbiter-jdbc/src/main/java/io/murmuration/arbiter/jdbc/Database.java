@@ -117,7 +117,7 @@ final class Database {
     private final Secrets secrets;
     private final Connector connector;
     private final Kept kept = new Kept();
-    private final Schema schema = new Schema();
+    private final Schema schema;
 
     /** The {@link Link#server} that is used; null before the first login. */
     private volatile @Nullable String primary;
@@ -129,6 +129,11 @@ final class Database {
     private volatile boolean hasSeenRecords;
 
     Database(String url, Connector connector) {
+        this(url, connector, new Schema(Optional::empty));
+    }
+
+    Database(String url, Connector connector, Schema schema) {
+        this.schema = schema;
         this.shown = Arbiters.shown(url);
         this.secrets = new Secrets(url);
         this.connector = connector;

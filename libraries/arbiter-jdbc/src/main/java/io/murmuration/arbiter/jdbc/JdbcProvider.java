@@ -36,7 +36,10 @@ public final class JdbcProvider implements ArbiterProvider {
     @Override
     public Arbiter open(String url, ActorSystem<?> system) {
         return url.equals(Arbiters.DATA_SOURCE)
-                ? new JdbcArbiter(new Database(url, Connector.atDataSource(() -> ArbiterDataSource.connect(system))))
+                ? new JdbcArbiter(new Database(
+                        url,
+                        Connector.atDataSource(() -> ArbiterDataSource.connect(system)),
+                        new Schema(() -> ArbiterDataSource.schemaOfPool(system))))
                 : open(url);
     }
 

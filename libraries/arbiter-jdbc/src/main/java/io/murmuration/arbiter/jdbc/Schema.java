@@ -1,12 +1,13 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +33,18 @@ final class Schema {
     /** The class of the states for a missing table or right. */
     private static final String NO_ACCESS = "42";
 
+    /** The schema that the pool is set to. In PostgreSQL, a rollback can take a connection out. */
+    private final Supplier<Optional<String>> ofPool;
+
     /** How the names of this cluster begin. */
     private volatile String cluster = "";
 
     /** What precedes the name of a table; null until the schema is chosen. */
     private volatile @Nullable String qualifier;
+
+    Schema(Supplier<Optional<String>> ofPool) {
+        this.ofPool = ofPool;
+    }
 
     /** Learns the cluster from one of its names, which are all the same up to the first dot. */
     void note(String name) {
@@ -54,17 +62,15 @@ final class Schema {
     }
 
     /**
-     * Takes the schema of this connection for good, unless one is chosen. That happens only once it
-     * has the tables, as the user may have no right to create them in a wrong one.
+     * Takes a schema for good, unless one is chosen. That happens only once it has the tables, as
+     * the user may have no right to create them in a wrong one.
      */
     synchronized void choose(Connection connection, Tables tables) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (qualifier != null || dialect == Dialect.OTHER) {
             return;
         }
-        String own = texts(connection, dialect.ownSchema()).stream()
-                .findFirst()
-                .orElseThrow(() -> new Database.Unfit("the pool has lent a connection that is in no schema"));
+        String own = candidate(connection, dialect);
         Optional<List<String>> records = recordsIn(connection, own);
         // Tables without records were created for a new cluster.
         if (!records.map(names -> names.isEmpty() || hasCluster(names)).orElse(false)) {
@@ -77,10 +83,29 @@ final class Schema {
         LOG.info("the arbiter has its tables: schema={}", own);
     }
 
+    /** Returns the pool's schema, unless it has none or only the connection's has the cluster. */
+    private String candidate(Connection connection, Dialect dialect) throws SQLException {
+        List<String> schemas = new ArrayList<>();
+        Optional<String> set = dialect == Dialect.POSTGRESQL ? ofPool.get() : Optional.empty();
+        if (set.isPresent()) {
+            String sql = "SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = ?";
+            schemas.addAll(texts(connection, sql, set.get()));
+        }
+        schemas.addAll(texts(connection, dialect.ownSchema()));
+        for (String schema : schemas) {
+            if (hasCluster(recordsIn(connection, schema).orElse(List.of()))) {
+                return schema;
+            }
+        }
+        return schemas.stream()
+                .findFirst()
+                .orElseThrow(() -> new Database.Unfit("the pool has lent a connection that is in no schema"));
+    }
+
     private void requireNoOther(Connection connection, String own) throws SQLException {
         for (String other : texts(connection, Dialect.of(connection).schemasWithRecords())) {
             if (!other.equals(own) && hasCluster(recordsIn(connection, other).orElse(List.of()))) {
-                throw new Database.Unfit("the pool has lent a connection in the schema " + own + ", but " + other
+                throw new Database.Unfit("the pool leads to the schema " + own + ", but " + other
                         + " has the records of this cluster name: have the pool's connections stay in " + other
                         + ", or give a separate cluster another name or empty tables in " + own);
             }
@@ -104,12 +129,16 @@ final class Schema {
         }
     }
 
-    private static List<String> texts(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
+    private static List<String> texts(Connection connection, String sql, String... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setString(i + 1, values[i]);
+            }
             List<String> all = new ArrayList<>();
-            while (rows.next()) {
-                Optional.ofNullable(rows.getString(1)).ifPresent(all::add);
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    Optional.ofNullable(rows.getString(1)).ifPresent(all::add);
+                }
             }
             return all;
         }

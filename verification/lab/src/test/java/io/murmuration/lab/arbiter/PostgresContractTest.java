@@ -115,6 +115,28 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
+    void theSchemaOfThePoolCountsWhenARollbackHasUndoneItUnlessTheClusterIsWhereThatLeads() throws Exception {
+        createSchema("app");
+        create("earlier.record", "a");
+        try (HikariDataSource pool = pool(1)) {
+            pool.setSchema("app");
+            try (Connection application = pool.getConnection()) {
+                application.rollback();
+                assertThat(application.getSchema()).isEqualTo("public");
+            }
+
+            try (Arbiter pooled = Arbiters.open("datasource", system)) {
+                pooled.put("new.backup", out -> out.write(7));
+            }
+            try (Arbiter pooled = Arbiters.open("datasource", system)) {
+                assertThat(pooled.read("earlier.record")).isPresent();
+            }
+
+            assertThat(count("app.murmuration_files")).isOne();
+        }
+    }
+
+    @Test
     void aTableThatADumpStillLoadsGetsNoRow() throws Exception {
         create("r", "a");
         execute(List.of(DROP_TABLES));
