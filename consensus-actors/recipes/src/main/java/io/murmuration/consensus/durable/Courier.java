@@ -181,7 +181,7 @@ public final class Courier {
         /** Whether a trial of it has begun. */
         boolean hasTried;
 
-        /** Whether it has met a failure from a former holder in a crash loop. */
+        /** Whether each of its trials waits for a backup, in a crash loop. */
         boolean isCareful;
 
         /** Whether it is among the {@link Trials} of its node. */
@@ -489,7 +489,8 @@ public final class Courier {
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
         int failures = item.value().progress().failures();
-        visit.isCareful |= failures > 0 && effects.lastingRevision() != NEVER;
+        // A crash would have the next holder skip a tick whose failure no backup has.
+        visit.isCareful |= (failures > 0 || item.followsSkipped(startMillis)) && effects.lastingRevision() != NEVER;
         if (item.hasNoTryLeft()) {
             fail(visit, item, ENDS_NODES, nowMillis);
         } else if (failures > 0 && !effects.trials().begin(visit, failures, nowMillis)) {

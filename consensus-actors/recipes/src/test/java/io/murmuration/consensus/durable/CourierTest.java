@@ -22,6 +22,7 @@ class CourierTest implements Courier.Effects {
     private final Trials trials = new Trials();
     private final Courier courier =
             new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, 10, this);
+    private long lastingRevision = Courier.NEVER;
 
     private void inherit(int failures) {
         inherit(3, new Pending.Progress(5, 5, failures), MissedTicks.LATEST);
@@ -88,7 +89,27 @@ class CourierTest implements Courier.Effects {
     }
 
     @Test
-    void aLaterTickIsNot() {
+    void inACrashLoopEachSuchTickWaitsForABackupOfItsOwn() {
+        Pending tick =
+                Pending.at(1_005, new Pending.Repetition(1_000, MissedTicks.SKIP), new Payload(1, "", "", Bytes.EMPTY));
+        List<Item> both =
+                List.of(new Item(EntityKeys.reminder("a"), 8, tick), new Item(EntityKeys.reminder("b"), 9, tick));
+        lastingRevision = 10;
+        courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
+        courier.read("ann", new EntityQuery.Batch(9, both, Courier.NEVER), LATER);
+        courier.written("ann", new EntityCommand.Result(10, EntityCommand.Verdict.DONE, 0), LATER);
+        courier.delivered("ann", Ending.SETTLED, LATER);
+        courier.written("ann", new EntityCommand.Result(12, EntityCommand.Verdict.DONE, 0), LATER);
+        assertThat(written).containsExactly("1 failures", "delivered", "1 failures");
+
+        lastingRevision = 12;
+        courier.tick(LATER);
+
+        assertThat(written).hasSize(4).endsWith("delivered");
+    }
+
+    @Test
+    void aLaterTickIsNotOnTrial() {
         meet(9, Pending.Progress.at(2_005), MissedTicks.SKIP);
 
         assertThat(written).containsExactly("delivered");
@@ -163,6 +184,11 @@ class CourierTest implements Courier.Effects {
     @Override
     public Trials trials() {
         return trials;
+    }
+
+    @Override
+    public long lastingRevision() {
+        return lastingRevision;
     }
 
     @Override
