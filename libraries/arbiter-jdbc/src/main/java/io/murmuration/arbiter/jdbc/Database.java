@@ -193,6 +193,7 @@ final class Database {
             link.open(RECORD_SECONDS);
             requirePrimary(link.connection);
             if (connector.isDataSource()) {
+                schema.follow(link.connection);
                 schema.choose(
                         link.connection, qualifier -> create(link.connection, sql -> Schema.qualify(sql, qualifier)));
             }
@@ -566,7 +567,7 @@ final class Database {
                     if (open != null && (e instanceof NoPrimary || isSilence(e) || isLost(e))) {
                         isInDoubt = true;
                         open.abort();
-                    } else if (this == kept.session) {
+                    } else if (this == kept.session && isFull(e)) {
                         // The connection still works, and the caller may make room and go on.
                         throw failure(e);
                     }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * lends each connection in the schema in which the application has left it. So statements name the
  * schema, which changes nothing in the connection.
  *
- * <p>A record in another schema is never adopted: it may be that of another deployment.
+ * <p>A record is never adopted in a schema that the pool does not lead to: it may be that of
+ * another deployment.
  */
 final class Schema {
 
@@ -61,8 +62,25 @@ final class Schema {
         return sql.replace(TABLES, qualifier + TABLES);
     }
 
+    /** Goes over to the schema of a connection if the tables have moved there, as with a dump. */
+    void follow(Connection connection) throws SQLException {
+        String known = qualifier;
+        if (known == null) {
+            return;
+        }
+        for (String own : texts(connection, Dialect.of(connection).ownSchema())) {
+            if (!known.equals(own + ".")
+                    && recordsIn(connection, known.substring(0, known.length() - 1))
+                            .isEmpty()
+                    && hasCluster(recordsIn(connection, own).orElse(List.of()))) {
+                qualifier = own + ".";
+                LOG.info("the tables of the arbiter have moved: schema={}", own);
+            }
+        }
+    }
+
     /**
-     * Takes a schema for good, unless one is chosen. That happens only once it has the tables, as
+     * Takes a schema, unless one is chosen. That happens only once it has the tables, as
      * the user may have no right to create them in a wrong one.
      */
     synchronized void choose(Connection connection, Tables tables) throws SQLException {

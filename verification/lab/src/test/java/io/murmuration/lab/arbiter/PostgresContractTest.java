@@ -115,6 +115,41 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
+    void aRunningNodeFollowsItsTablesIntoAnotherSchema() throws Exception {
+        try (HikariDataSource pool = pool(3);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pool.setConnectionInitSql("SET search_path TO moved, public");
+            pool.setAutoCommit(true);
+            pooled.swap("shop.record", null, bytes("a"));
+
+            execute(List.of("ALTER SCHEMA public RENAME TO moved"));
+
+            assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
+            assertThat(pooled.read("shop.record")).isPresent();
+        }
+    }
+
+    @Test
+    void theConnectionForBackupsIsReplacedAfterItsUserHasLostTheRights() throws Exception {
+        String former = "former_user";
+        try (HikariDataSource pool = pool(3);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            execute(List.of("CREATE ROLE " + former, "GRANT ALL ON ALL TABLES IN SCHEMA public TO " + former));
+            PGSimpleDataSource address = new PGSimpleDataSource();
+            address.setUrl(url() + "&options=-c%20role%3D" + former);
+            pool.setDataSource(address);
+            pooled.put("f", out -> out.write(7));
+
+            address.setOptions("");
+            pool.getHikariPoolMXBean().softEvictConnections();
+            execute(List.of("REVOKE ALL ON ALL TABLES IN SCHEMA public FROM " + former));
+
+            assertThatIOException().isThrownBy(() -> pooled.list(""));
+            assertThat(pooled.list("")).containsExactly("f");
+        }
+    }
+
+    @Test
     void theSchemaOfThePoolCountsWhenARollbackHasUndoneItUnlessTheClusterIsWhereThatLeads() throws Exception {
         createSchema("app");
         create("earlier.record", "a");
