@@ -379,7 +379,7 @@ final class Database {
 
         private final int seconds;
 
-        /** What this session prefers to a connection of its own. */
+        /** This session uses the kept connection if that is free, and else opens its own. */
         private final @Nullable Kept shared;
 
         private boolean hasUsedShared;

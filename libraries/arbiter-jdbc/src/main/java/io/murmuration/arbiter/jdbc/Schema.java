@@ -40,7 +40,7 @@ final class Schema {
     /** How the names of this cluster begin. */
     private volatile String cluster = "";
 
-    /** What precedes the name of a table; null until the schema is chosen. */
+    /** The quoted name of the schema and a dot; null until the schema is chosen. */
     private volatile @Nullable String qualifier;
 
     Schema(Supplier<Optional<String>> ofPool) {
