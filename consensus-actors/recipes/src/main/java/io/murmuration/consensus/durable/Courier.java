@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.bootstrap.Rollbacks;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -72,6 +73,10 @@ public final class Courier {
 
         /** Returns those of this process. */
         Trials trials();
+
+        default Rollbacks rollbacks() {
+            return Rollbacks.NONE;
+        }
 
         /** Returns the revision that the next crash of a crash loop leaves; else {@link #NEVER}. */
         default long lastingRevision() {
@@ -183,6 +188,9 @@ public final class Courier {
 
         /** Whether each of its trials waits for a backup, in a crash loop. */
         boolean isCareful;
+
+        /** Whether it may have what an item has sent that had failed before. */
+        boolean followsRetry;
 
         /** Whether it is among the {@link Trials} of its node. */
         boolean takesRoom;
@@ -420,6 +428,7 @@ public final class Courier {
         if (batch.nextMillis() > nowMillis) {
             visit.laterMillis = Math.min(visit.laterMillis, batch.nextMillis());
         }
+        visit.followsRetry |= batch.followsRetry();
         Target entity = targets.apply(id);
         batch.items().forEach(item -> visit.items.add(effects.trials().corrected(entity, item)));
         Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
@@ -439,7 +448,7 @@ public final class Courier {
             end(visit, nowMillis);
         } else if (item.keepsAlive()) {
             keep(visit, nowMillis);
-        } else if (item.isSkipped(startMillis)) {
+        } else if (item.isSkipped(startMillis, effects.rollbacks())) {
             write(visit, item.handled(startMillis - 1));
         } else if (isSuspect(visit, item)) {
             tryOut(visit, item, nowMillis);
@@ -461,7 +470,7 @@ public final class Courier {
     private void leaveRoom(Visit visit) {
         if (visit.takesRoom) {
             visit.takesRoom = false;
-            effects.trials().end(visit, tickedMillis);
+            effects.trials().end(visit);
         }
     }
 
@@ -477,20 +486,17 @@ public final class Courier {
         boolean wasDue = progress.dueMillis() <= startMillis && mayHaveBegun;
         return item.hasNoTryLeft()
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
-                || isNewSuspect(item);
+                || isNewSuspect(visit, item);
     }
 
     /** An item that no former holder has had can still repeat what has ended that holder. */
-    private boolean isNewSuspect(Item item) {
-        return item.followsSkipped(startMillis)
-                || (item.revision() > effects.lastingRevision()
-                        && effects.trials().areRecent(tickedMillis));
+    private boolean isNewSuspect(Visit visit, Item item) {
+        return item.followsSkipped(startMillis) || (visit.followsRetry && item.revision() > effects.lastingRevision());
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
         int failures = item.value().progress().failures();
-        // A crash would have the next holder skip a tick whose failure no backup has.
-        visit.isCareful |= (failures > 0 || item.followsSkipped(startMillis)) && effects.lastingRevision() != NEVER;
+        visit.isCareful |= failures > 0 && effects.lastingRevision() != NEVER;
         if (item.hasNoTryLeft()) {
             fail(visit, item, ENDS_NODES, nowMillis);
         } else if (failures > 0 && !effects.trials().begin(visit, failures, nowMillis)) {

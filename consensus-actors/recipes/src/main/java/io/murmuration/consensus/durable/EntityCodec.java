@@ -196,10 +196,10 @@ public final class EntityCodec {
         });
     }
 
-    static void writeBatch(Output out, List<Item> items, long nextMillis) {
+    static void writeBatch(Output out, List<Item> items, long nextMillis, boolean followsRetry) {
         out.i4(items.size());
         items.forEach(item -> item.value().write(out.key(item.name()).i8(item.revision())));
-        out.i8(nextMillis);
+        out.i8(nextMillis).flag(followsRetry);
     }
 
     public static EntityQuery.Batch decodeBatch(byte[] answer) {
@@ -210,7 +210,8 @@ public final class EntityCodec {
                         in.list(
                                 in.count(Limits.ENTRIES, "items"),
                                 item -> new Item(item.key(), item.i8(), Pending.read(item))),
-                        in.i8()));
+                        in.i8(),
+                        in.flag()));
     }
 
     static void writePage(Output out, List<EntityQuery.Appointment> appointments) {

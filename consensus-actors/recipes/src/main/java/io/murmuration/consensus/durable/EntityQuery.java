@@ -48,8 +48,9 @@ public sealed interface EntityQuery {
      *
      * @param items in the order of their delivery
      * @param nextMillis when the first of the others is due; {@link Courier#NEVER} if there is none
+     * @param followsRetry whether any entity has just tried an item that had failed before
      */
-    record Batch(long revision, List<Item> items, long nextMillis) {}
+    record Batch(long revision, List<Item> items, long nextMillis, boolean followsRetry) {}
 
     /**
      * Reads when the entities of a slot have something due. It visits one message of each.

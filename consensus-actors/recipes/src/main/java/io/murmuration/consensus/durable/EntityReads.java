@@ -43,7 +43,7 @@ final class EntityReads {
                             .read(EntityTable.all(load.entity().type())),
                     out -> EntityCodec.writeLoaded(out, load(load)));
         } else if (query instanceof EntityQuery.Due due) {
-            return reading(due.entity().type(), out -> due(due).write(out));
+            return reading(due.entity().type(), out -> due(due).write(out, table.followsRetry()));
         } else if (query instanceof EntityQuery.Agenda agenda) {
             return reading(agenda.type(), out -> EntityCodec.writePage(out, page(agenda)));
         }
@@ -144,8 +144,8 @@ final class EntityReads {
             return items.add(item);
         }
 
-        void write(Output out) {
-            EntityCodec.writeBatch(out, items, nextMillis);
+        void write(Output out, boolean followsRetry) {
+            EntityCodec.writeBatch(out, items, nextMillis, followsRetry);
         }
     }
 

@@ -60,9 +60,17 @@ public final class EntityTable {
     /** A type without a quota of its own gets one part in so many of the store's. */
     private static final int QUOTA_PART = 4;
 
+    /** By then, a backup of a crash loop has the outcome of a retry. */
+    private static final long RETRY_NANOS = 60_000_000_000L;
+
     private final Host host;
     private final KeyStore keys;
     private final MessageIds ids;
+
+    /** The log time of the last command. No snapshot has this or the next: they only delay. */
+    private long appliedNanos = Long.MIN_VALUE;
+
+    private long retriedUntilNanos = Long.MIN_VALUE;
 
     public EntityTable(Host host) {
         this.host = host;
@@ -78,6 +86,11 @@ public final class EntityTable {
     /** Deletes ids of messages that have expired. */
     public void elapsed(long logNanos) {
         ids.elapsed(logNanos);
+    }
+
+    /** Returns whether the last command has followed the retry of an item closely. */
+    boolean followsRetry() {
+        return appliedNanos < retriedUntilNanos;
     }
 
     /** Reads a command. */
@@ -215,6 +228,8 @@ public final class EntityTable {
                 changes.plan(command);
                 changes.apply();
             }
+            appliedNanos = at.logNanos();
+            retriedUntilNanos = changes.isRetry ? appliedNanos + RETRY_NANOS : retriedUntilNanos;
             EntityCodec.writeResult(answer, verdict, changes.count);
         }
 
@@ -262,6 +277,9 @@ public final class EntityTable {
 
         /** Whether it handles a reminder that comes again. */
         private boolean isTick;
+
+        /** Whether it begins or ends the trial of an item that has failed before. */
+        private boolean isRetry;
 
         private int depth;
 
@@ -338,6 +356,9 @@ public final class EntityTable {
                 return;
             }
             depth = Pending.Source.of(entry.value()).depth();
+            // A trial counts as a failure in advance.
+            isRetry = Pending.Progress.failuresOf(entry.value()) > 1
+                    || (settlement.next() != null && settlement.next().failures() > 1);
             if (settlement.next() != null) {
                 set(
                         type,

@@ -2,6 +2,7 @@ package io.murmuration.consensus.durable;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.MissedTicks;
+import io.murmuration.consensus.bootstrap.Rollbacks;
 
 /**
  * A reminder or a message of one entity, as it was read from the store.
@@ -37,8 +38,11 @@ public record Item(Bytes name, long revision, Pending value) {
     }
 
     /** Returns whether its tick has passed before its slot started, and is to be left out. */
-    boolean isSkipped(long sinceMillis) {
-        return wasMissed(sinceMillis, 0);
+    boolean isSkipped(long sinceMillis, Rollbacks rollbacks) {
+        Pending.Repetition repetition = value.repetition();
+        return repetition != null
+                && wasMissed(sinceMillis, 0)
+                && !rollbacks.mayComeFrom(value.progress().tickMillis(), repetition.periodMillis(), sinceMillis);
     }
 
     /** Returns whether the tick before it was left out, which may have ended the former holder. */

@@ -68,6 +68,11 @@ public record Pending(
             return new Progress(millis, millis, 0);
         }
 
+        /** Reads the failures alone from a stored value. */
+        static int failuresOf(Bytes value) {
+            return value.at(1 + Source.BYTES + 2 * Long.BYTES);
+        }
+
         static Progress read(Input in) {
             return new Progress(in.i8(), in.i8(), in.u1());
         }

@@ -3,7 +3,6 @@ package io.murmuration.consensus.durable;
 import io.murmuration.consensus.api.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps apart the items that are on trial at one node, in all its slots and types. If the process
@@ -21,9 +20,6 @@ public final class Trials {
     static final long PATIENCE_MILLIS = 3_600_000;
 
     private static final int ROOM = 64;
-
-    /** By then, a backup of a crash loop has the outcome of a trial. */
-    private static final long RECENT_MILLIS = 60_000;
 
     private record Share(int room, long sinceMillis) {}
 
@@ -46,8 +42,6 @@ public final class Trials {
     private final Map<Object, Share> open = new LinkedHashMap<>();
 
     private final Map<Key, Advance> advances = new LinkedHashMap<>();
-
-    private @Nullable Long endedMillis;
 
     /**
      * Begins a trial, or returns false if it has to wait.
@@ -76,14 +70,8 @@ public final class Trials {
         };
     }
 
-    synchronized void end(Object trial, long nowMillis) {
+    synchronized void end(Object trial) {
         open.remove(trial);
-        endedMillis = nowMillis;
-    }
-
-    /** Returns whether an item that has failed before is on trial, or was a moment ago. */
-    synchronized boolean areRecent(long nowMillis) {
-        return !open.isEmpty() || (endedMillis != null && Math.abs(nowMillis - endedMillis) < RECENT_MILLIS);
     }
 
     /** This process is about to store a failure of an item in advance. */

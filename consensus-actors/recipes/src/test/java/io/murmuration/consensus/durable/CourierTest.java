@@ -7,10 +7,13 @@ import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.bootstrap.Rollbacks;
 import io.murmuration.consensus.entity.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a courier stores about a repeated reminder that a former holder of its slot has left. */
 class CourierTest implements Courier.Effects {
@@ -22,6 +25,7 @@ class CourierTest implements Courier.Effects {
     private final Trials trials = new Trials();
     private final Courier courier =
             new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, 10, this);
+    private Rollbacks rollbacks = Rollbacks.NONE;
     private long lastingRevision = Courier.NEVER;
 
     private void inherit(int failures) {
@@ -33,7 +37,7 @@ class CourierTest implements Courier.Effects {
                 progress, new Pending.Repetition(1_000, missed), "", new Payload(1, "", "", Bytes.of("tick")));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
         Item item = new Item(EntityKeys.reminder("r"), revision, reminder);
-        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER), LATER);
+        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, false), LATER);
     }
 
     private void inherit(long revision, Pending.Progress progress, MissedTicks missed) {
@@ -89,23 +93,22 @@ class CourierTest implements Courier.Effects {
     }
 
     @Test
-    void inACrashLoopEachSuchTickWaitsForABackupOfItsOwn() {
-        Pending tick =
-                Pending.at(1_005, new Pending.Repetition(1_000, MissedTicks.SKIP), new Payload(1, "", "", Bytes.EMPTY));
-        List<Item> both =
-                List.of(new Item(EntityKeys.reminder("a"), 8, tick), new Item(EntityKeys.reminder("b"), 9, tick));
+    void aTickThatMayHaveCausedTwoRollbacksIsNotLeftOut() {
+        rollbacks = new Rollbacks(2_000, 6_000);
+        inherit(3, Pending.Progress.at(5), MissedTicks.SKIP);
+
+        assertThat(written).containsExactly("1 failures", "delivered");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, delivered", "true, 1 failures"})
+    void inACrashLoopANewMessageWaitsForABackupOnlyAfterARetry(boolean followsRetry, String first) {
+        Item message = new Item(EntityKeys.message(1), 11, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         lastingRevision = 10;
-        courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
-        courier.read("ann", new EntityQuery.Batch(9, both, Courier.NEVER), LATER);
-        courier.written("ann", new EntityCommand.Result(10, EntityCommand.Verdict.DONE, 0), LATER);
-        courier.delivered("ann", Ending.SETTLED, LATER);
-        courier.written("ann", new EntityCommand.Result(12, EntityCommand.Verdict.DONE, 0), LATER);
-        assertThat(written).containsExactly("1 failures", "delivered", "1 failures");
+        courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
+        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, followsRetry), LATER);
 
-        lastingRevision = 12;
-        courier.tick(LATER);
-
-        assertThat(written).hasSize(4).endsWith("delivered");
+        assertThat(written).containsExactly(first);
     }
 
     @Test
@@ -129,7 +132,7 @@ class CourierTest implements Courier.Effects {
         courier.tick(LATER + 1);
         assertThat(heldDepths).hasSize(1);
 
-        trials.end("another", LATER + 2);
+        trials.end("another");
         courier.tick(LATER + 2);
 
         assertThat(heldDepths).hasSize(2);
@@ -139,7 +142,7 @@ class CourierTest implements Courier.Effects {
     void remindersPassAMessageThatWaitsForAnotherRelease() {
         Item message = new Item(EntityKeys.message(1), 8, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, false), LATER);
         courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
@@ -151,7 +154,7 @@ class CourierTest implements Courier.Effects {
                 new Pending.Progress(0, 0, Item.MAX_FAILURES), null, "", new Payload(1, "", "", Bytes.EMPTY));
         Item message = new Item(EntityKeys.message(1), 8, spent);
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, false), LATER);
         courier.failed("ann", CoordinationException.refused(Reason.QUOTA, "the store is full"), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
@@ -184,6 +187,11 @@ class CourierTest implements Courier.Effects {
     @Override
     public Trials trials() {
         return trials;
+    }
+
+    @Override
+    public Rollbacks rollbacks() {
+        return rollbacks;
     }
 
     @Override

@@ -583,7 +583,7 @@ public final class Arbitration implements Permit {
             next.backup = backup == null ? next.backup : backup;
             next.isWhole = next.state == State.FORMING && loss.isEmpty();
             if (next.state == State.FORMING && !next.isWhole) {
-                next.rollBack(wallMicros);
+                next.rollbacks = next.rollbacks.and(wallMicros);
             }
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
             notBuilt = "";

@@ -39,12 +39,6 @@ public final class ClusterRecord {
     private static final String FORMAT = "murmuration-record 1";
     private static final int FORMERS = 100;
 
-    /** Two rollbacks within this time are a crash loop. */
-    private static final long LOOP_MICROS = 3_600_000_000L;
-
-    /** The loop is over when a cluster has lived for so long. */
-    private static final long PROBATION_MICROS = 600_000_000L;
-
     /** Lasts through all generations. */
     long store;
 
@@ -87,10 +81,7 @@ public final class ClusterRecord {
     /** Where this generation comes from, if it may lack acknowledged writes; else empty. */
     String loss = "";
 
-    /** When the store has last gone back to a backup that may lack writes; 0 for never. */
-    private long rollbackMicros;
-
-    private long formerRollbackMicros;
+    Rollbacks rollbacks = Rollbacks.NONE;
 
     final List<Long> formers = new ArrayList<>();
     final List<Address> voters = new ArrayList<>();
@@ -111,8 +102,7 @@ public final class ClusterRecord {
         if (former != null) {
             next.quiet = former.quiet;
             next.backup = former.backup;
-            next.rollbackMicros = former.rollbackMicros;
-            next.formerRollbackMicros = former.formerRollbackMicros;
+            next.rollbacks = former.rollbacks;
             next.formers.add(former.cluster);
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
@@ -152,17 +142,8 @@ public final class ClusterRecord {
         return loss;
     }
 
-    /** This generation continues from a backup that may lack writes. */
-    void rollBack(long wallMicros) {
-        formerRollbackMicros = rollbackMicros;
-        rollbackMicros = wallMicros;
-    }
-
-    /** Returns whether the store keeps losing all its replicas, and so what no backup has. */
-    public boolean isInCrashLoop(long wallMicros) {
-        return formerRollbackMicros != 0
-                && Math.abs(rollbackMicros - formerRollbackMicros) < LOOP_MICROS
-                && Math.abs(wallMicros - rollbackMicros) < PROBATION_MICROS;
+    public Rollbacks rollbacks() {
+        return rollbacks;
     }
 
     /**
@@ -267,8 +248,8 @@ public final class ClusterRecord {
         }
         lines.add("whole " + isWhole);
         lines.add("loss " + loss.replace('\n', ' ').replace('\r', ' '));
-        if (rollbackMicros != 0) {
-            lines.add("rollbacks " + formerRollbackMicros + " " + rollbackMicros);
+        if (!rollbacks.equals(Rollbacks.NONE)) {
+            lines.add("rollbacks " + rollbacks.formerMicros() + " " + rollbacks.lastMicros());
         }
         formers.forEach(each -> lines.add("former " + Long.toHexString(each)));
         voters.forEach(each -> lines.add("voter " + each));
@@ -323,10 +304,7 @@ public final class ClusterRecord {
             case "backup" -> backup = new Saved(words[1], id(words[2]), number(words[3]), number(words[4]));
             case "whole" -> isWhole = Boolean.parseBoolean(words[1]);
             case "loss" -> loss = line.substring(words[0].length()).strip();
-            case "rollbacks" -> {
-                formerRollbackMicros = number(words[1]);
-                rollbackMicros = number(words[2]);
-            }
+            case "rollbacks" -> rollbacks = new Rollbacks(number(words[1]), number(words[2]));
             case "former" -> formers.add(id(words[1]));
             case "voter" -> voters.add(Address.parse(words[1]));
             case "survivor" -> survivors.put(words[1], new Survivor(id(words[2]), number(words[3])));

@@ -80,16 +80,39 @@ class RecordCallsTest {
     void aSecondRollbackWithinAnHourIsACrashLoopForTenMinutes() {
         long minute = 60_000_000;
         ClusterRecord first = record();
-        first.rollBack(minute);
+        first.rollbacks = first.rollbacks.and(minute);
         ClusterRecord soon = ClusterRecord.after(first.copy(), 2, 0);
-        soon.rollBack(60 * minute);
+        soon.rollbacks = soon.rollbacks.and(60 * minute);
         ClusterRecord late = ClusterRecord.after(first.copy(), 2, 0);
-        late.rollBack(61 * minute);
+        late.rollbacks = late.rollbacks.and(61 * minute);
 
-        assertThat(first.isInCrashLoop(minute)).isFalse();
-        assertThat(soon.copy().isInCrashLoop(69 * minute)).isTrue();
-        assertThat(soon.isInCrashLoop(70 * minute)).isFalse();
-        assertThat(late.isInCrashLoop(61 * minute)).isFalse();
+        assertThat(first.rollbacks().areLoop(minute)).isFalse();
+        assertThat(soon.copy().rollbacks().areLoop(69 * minute)).isTrue();
+        assertThat(soon.rollbacks().areLoop(70 * minute)).isFalse();
+        assertThat(late.rollbacks().areLoop(61 * minute)).isFalse();
+    }
+
+    @Test
+    void aTickMayBeTheCauseIfEachOfTwoRollbacksFollowsOneClosely() {
+        long minute = 60_000;
+        long day = 1_440 * minute;
+        long last = 2 * day + minute;
+        Rollbacks daily = new Rollbacks((day + minute) * 1_000, last * 1_000);
+
+        assertThat(daily.mayComeFrom(2 * day, day, last)).isTrue();
+        assertThat(daily.mayComeFrom(day, day, last)).as("from an older backup").isTrue();
+        assertThat(daily.mayComeFrom(last + 1, day, last + 2)).as("later").isFalse();
+        assertThat(daily.mayComeFrom(last - 60 * minute, day, last))
+                .as("long before")
+                .isFalse();
+        assertThat(daily.mayComeFrom(2 * day, day / 2, last))
+                .as("one has passed")
+                .isFalse();
+        assertThat(daily.mayComeFrom(2 * day, day, last + 10 * minute))
+                .as("too late")
+                .isFalse();
+        assertThat(Rollbacks.NONE.and(last * 1_000).mayComeFrom(2 * day, 3 * day, last))
+                .isFalse();
     }
 
     @Test

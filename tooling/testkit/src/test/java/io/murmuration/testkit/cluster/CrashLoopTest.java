@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transient instances crash before their successors have a copy of the store. */
 @Tag("cluster")
@@ -40,7 +41,7 @@ class CrashLoopTest {
 
     record Remind(String name, String text) implements Command {}
 
-    record Repeat(String text) implements Command {}
+    record Repeat(String text, int seconds) implements Command {}
 
     /** Ends its process if that is its text. */
     record Note(String text) implements Command {}
@@ -55,14 +56,21 @@ class CrashLoopTest {
     private final List<Instance> doomed = new CopyOnWriteArrayList<>();
     private final List<WorkerEvent> events = new CopyOnWriteArrayList<>();
 
+    /** Whether carl has a type and an instance of his own, with which the others crash. */
+    private boolean isSplit;
+
     private Platform platform() {
         return new Platform(
                 "transient = on\nexpect = 1\nbackup { every = 1h, keep = 2 }\narbiter.url = \"" + folder + "\"");
     }
 
     private EntityType<Command> type(Instance at) {
+        return isSplit ? type(at, "notes").withTag("role", "notes") : type(at, "notes");
+    }
+
+    private EntityType<Command> type(Instance at, String name) {
         return EntityType.durable(
-                        "notes",
+                        name,
                         Command.class,
                         4,
                         Notes.class,
@@ -75,18 +83,22 @@ class CrashLoopTest {
         return at.coordination.entities(type(at));
     }
 
+    private Entities<Command> ofCarl(Instance at) {
+        return isSplit ? at.coordination.entities(type(at, "carls").withTag("role", "carls")) : entities(at);
+    }
+
     private Effect handle(Instance at, Notes notes, Command command) {
         if (command instanceof Remind remind) {
             return Effect.none().remind(remind.name(), DUE, new Note(remind.text()));
         } else if (command instanceof Repeat repeat) {
-            return Effect.none().remindEvery("r", DUE, new Note(repeat.text()), MissedTicks.SKIP);
+            return Effect.none()
+                    .remindEvery("r", Duration.ofSeconds(repeat.seconds()), new Note(repeat.text()), MissedTicks.SKIP);
         } else if (command instanceof Read read) {
             return Effect.none().thenReply(read.replyTo(), notes.texts());
         }
         String text = ((Note) command).text();
         if (text.equals(FORWARD)) {
-            return Effect.save(new Notes(notes.texts() + text))
-                    .send(entities(at).entity("carl"), new Note(FATAL));
+            return Effect.save(new Notes(notes.texts() + text)).send(ofCarl(at).entity("carl"), new Note(FATAL));
         } else if (text.equals(FATAL)) {
             // Nothing leaves the process from here on.
             at.process.pause();
@@ -116,17 +128,28 @@ class CrashLoopTest {
 
     /** Replaces the instances when all have crashed, until they live. Returns the crashes. */
     private int outlast(Platform platform, int instances) {
-        platform.atStart = this::entities;
+        return outlast(platform, instances, 12);
+    }
+
+    /** @param steps of ten seconds for which they must live */
+    private int outlast(Platform platform, int instances, int steps) {
+        platform.atStart = at -> {
+            entities(at);
+            ofCarl(at);
+        };
         int crashes = 0;
-        for (int calm = 0; calm < 12 && crashes < 30; calm++) {
-            if (platform.running.isEmpty()) {
+        for (int calm = 0; calm < steps && crashes < 30; calm++) {
+            if (platform.running.isEmpty() && isSplit) {
+                platform.launch(1, "murmuration.membership.tags.role = notes");
+                platform.launch(1, "murmuration.membership.tags.role = carls");
+            } else if (platform.running.isEmpty()) {
                 platform.launch(instances, "");
             }
             Duration step = platform.elapsed().plusSeconds(10);
             platform.awaitExactly(() -> !doomed.isEmpty() || platform.elapsed().compareTo(step) > 0);
             calm = doomed.isEmpty() ? calm : 0;
             crashes += doomed.size();
-            platform.crash(doomed);
+            platform.crash(isSplit && !doomed.isEmpty() ? platform.running : doomed);
             doomed.clear();
         }
         return crashes;
@@ -168,13 +191,30 @@ class CrashLoopTest {
     }
 
     @Test
-    void aFatalReminderThatSkipsMissedTicksIsSetAside() {
+    void alsoIfTheFatalMessageGoesToAnotherNodeAndBothCrash() {
         try (Platform platform = platform()) {
-            platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL)));
+            isSplit = true;
+            store(platform, false, List.of(FORWARD, "a"));
+
+            assertThat(outlast(platform, 2)).isBetween(5, 12);
+
+            assertThat(notesOf(platform, "ann")).isEqualTo(FORWARD + "a");
+            assertThat(events)
+                    .filteredOn(WorkerEvent.SetAside.class::isInstance)
+                    .isNotEmpty()
+                    .allMatch(event -> event.toString().contains("carl"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 780, 4_500})
+    void aFatalReminderThatSkipsMissedTicksIsSetAside(int seconds) {
+        try (Platform platform = platform()) {
+            platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL, seconds)));
             platform.pass(DUE.dividedBy(2));
             platform.stop(platform.running);
 
-            assertThat(outlast(platform, 1)).isBetween(5, 12);
+            assertThat(outlast(platform, 1, 12 + seconds / 10)).isBetween(5, 12);
 
             assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
         }

@@ -5,6 +5,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.Rollbacks;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
@@ -214,12 +215,16 @@ final class ArbiterClient implements ArbiterCalls {
                 known.votersForCommands() > 0,
                 known.hasWorked(),
                 backups.timeOf(backup));
-        watch.publish(status, isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);
+        watch.publish(status, rollbacks(), isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);
     }
 
     private boolean isInCrashLoop() {
+        return rollbacks().areLoop(wallMicros.getAsLong());
+    }
+
+    private Rollbacks rollbacks() {
         ClusterRecord record = lastRead;
-        return record != null && record.isInCrashLoop(wallMicros.getAsLong());
+        return record == null ? Rollbacks.NONE : record.rollbacks();
     }
 
     @Override

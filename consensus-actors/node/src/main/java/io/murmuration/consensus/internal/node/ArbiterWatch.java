@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.murmuration.consensus.bootstrap.Rollbacks;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -40,6 +41,7 @@ public final class ArbiterWatch implements Extension {
 
     private volatile Optional<Status> status = Optional.empty();
 
+    private volatile Rollbacks rollbacks = Rollbacks.NONE;
     private volatile long lastingRevision = Long.MAX_VALUE;
 
     private ArbiterWatch() {}
@@ -58,7 +60,12 @@ public final class ArbiterWatch implements Extension {
         return lastingRevision;
     }
 
-    void publish(Status now, long lasting) {
+    public Rollbacks rollbacks() {
+        return rollbacks;
+    }
+
+    void publish(Status now, Rollbacks recorded, long lasting) {
+        rollbacks = recorded;
         status = Optional.of(now);
         lastingRevision = lasting;
     }

@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.bootstrap.Rollbacks;
 import io.murmuration.consensus.durable.Courier;
 import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.durable.EntityCodec;
@@ -269,6 +270,11 @@ final class SlotCourier implements Courier.Effects {
     @Override
     public Trials trials() {
         return node.trials;
+    }
+
+    @Override
+    public Rollbacks rollbacks() {
+        return ArbiterWatch.get(node.system()).rollbacks();
     }
 
     @Override
