@@ -102,6 +102,7 @@ public record CoordinationSettings(
             "locks.warn-held-longer-than",
             "config.kept-versions",
             "arbiter.url",
+            "arbiter.schema",
             "arbiter.lease",
             "arbiter.wait-for-voters",
             "backup.every",
@@ -641,6 +642,10 @@ public record CoordinationSettings(
 
     private static Arbiter arbiter(SettingsReader read) {
         String url = read.text("arbiter.url");
+        // The module of that arbiter reads the schema itself.
+        require(
+                read.text("arbiter.schema").isEmpty() || url.equals(Arbiters.DATA_SOURCE),
+                "arbiter.schema is only for arbiter.url = datasource: remove it, as a JDBC URL names its own schema");
         Duration usual = Duration.ofSeconds(url.isEmpty() ? 0 : 30);
         return new Arbiter(
                 url,

@@ -26,6 +26,7 @@ class CoordinationSettingsTest {
                 "backup.every = 1 hour | backup.dir is empty | name the folder",
                 "backup { every = 10 ms, dir = b } | backup.every must be | from 1 s",
                 "arbiter.url = /a | arbiter.url is only for | transient = on",
+                "arbiter { url = /a, schema = s } | arbiter.schema is only for | arbiter.url = datasource",
                 "arbiter.lease = 30 s | arbiter.lease needs | arbiter.url or backup.dir",
                 "arbiter { url = /a, lease = 1 s } | arbiter.lease must be | at least 6 s",
                 "expekt = 3 | expekt is not a setting | murmuration.consensus.expect?"

@@ -3,9 +3,9 @@ package io.murmuration.arbiter.jdbc;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +45,11 @@ public final class ArbiterDataSource {
         return source.getConnection();
     }
 
-    /** Returns the setting {@code schema} of HikariCP; empty without it, or for another pool. */
-    static Optional<String> schemaOfPool(ActorSystem<?> system) {
+    /** Returns the settings of the pool, if that is HikariCP. */
+    static Schema.Pool settingsOfPool(ActorSystem<?> system) {
         DataSource source = ID.apply(system).source;
         if (source == null) {
-            return Optional.empty();
+            return Schema.Pool.UNKNOWN;
         }
         try {
             // The application brings the pool.
@@ -57,11 +57,21 @@ public final class ArbiterDataSource {
                     "com.zaxxer.hikari.HikariDataSource",
                     false,
                     system.dynamicAccess().classLoader());
-            return hikari.getMethod("getSchema").invoke(source.unwrap(hikari)) instanceof String name
-                    ? Optional.of(name)
-                    : Optional.empty();
+            Object pool = source.unwrap(hikari);
+            String initSql = text(pool, hikari.getMethod("getConnectionInitSql"));
+            return new Schema.Pool(
+                    text(pool, hikari.getMethod("getSchema")),
+                    text(pool, hikari.getMethod("getCatalog")),
+                    initSql,
+                    source.getClass() == hikari
+                            && initSql.isEmpty()
+                            && hikari.getMethod("getDataSource").invoke(pool) == null);
         } catch (ReflectiveOperationException | SQLException | RuntimeException anotherPool) {
-            return Optional.empty();
+            return Schema.Pool.UNKNOWN;
         }
+    }
+
+    private static String text(Object pool, Method getter) throws ReflectiveOperationException {
+        return getter.invoke(pool) instanceof String text ? text : "";
     }
 }

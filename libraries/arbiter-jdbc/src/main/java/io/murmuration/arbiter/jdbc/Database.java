@@ -18,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +128,7 @@ final class Database {
     private volatile boolean hasSeenRecords;
 
     Database(String url, Connector connector) {
-        this(url, connector, new Schema(Optional::empty));
+        this(url, connector, new Schema("", () -> Schema.Pool.UNKNOWN));
     }
 
     Database(String url, Connector connector, Schema schema) {
@@ -193,9 +192,7 @@ final class Database {
             link.open(RECORD_SECONDS);
             requirePrimary(link.connection);
             if (connector.isDataSource()) {
-                schema.follow(link.connection);
-                schema.choose(
-                        link.connection, qualifier -> create(link.connection, sql -> Schema.qualify(sql, qualifier)));
+                schema.choose(link.connection);
             }
             String known = primary;
             boolean isOther = known != null && !known.equals(link.server());
@@ -253,10 +250,10 @@ final class Database {
         }
     }
 
-    private static void create(Connection connection, UnaryOperator<String> qualify) throws SQLException {
+    private void create(Connection connection) throws SQLException {
         for (String table : Dialect.of(connection).tables()) {
             try (Statement statement = connection.createStatement()) {
-                statement.execute(qualify.apply(table));
+                statement.execute(schema.qualify(table));
             } catch (SQLException e) {
                 if (!CREATED_BY_ANOTHER.contains(stateOf(e))) {
                     throw e;
@@ -618,7 +615,7 @@ final class Database {
             if (hasSeenRecords && !connector.isInAHurry()) {
                 requireRecords(connection);
             }
-            create(connection, schema::qualify);
+            create(connection);
         }
 
         private void requireRecords(Connection connection) throws SQLException {

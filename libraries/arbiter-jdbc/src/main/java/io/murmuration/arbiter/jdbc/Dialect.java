@@ -6,12 +6,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What databases write differently. */
 enum Dialect {
     POSTGRESQL,
     MARIADB,
     OTHER;
+
+    /** A host may have options in brackets, such as the path of a socket. */
+    private static final Pattern DATABASE = Pattern.compile("[^/]*//(?:\\([^)]*\\)|[^/?(])*/([^?]*)");
 
     static Dialect of(Connection connection) throws SQLException {
         return switch (connection.getMetaData().getDatabaseProductName()) {
@@ -67,22 +72,37 @@ enum Dialect {
                 : delete;
     }
 
-    /** Returns the query for the quoted schema in which a connection finds or creates tables. */
-    String ownSchema() {
-        return this == POSTGRESQL
-                ? "SELECT COALESCE((SELECT relnamespace::regnamespace::text FROM pg_class"
-                        + " WHERE oid = to_regclass('murmuration_records')), quote_ident(current_schema()))"
-                : "SELECT " + quoted("DATABASE()");
+    /** Returns the schema in which a connection finds or creates the tables; empty for none. */
+    String schemaOf(Connection connection) throws SQLException {
+        String sql = this == POSTGRESQL
+                ? "SELECT COALESCE((SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
+                        + " WHERE c.oid = to_regclass('murmuration_records')), current_schema(), '')"
+                : "SELECT COALESCE(DATABASE(), '')";
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : "";
+        }
     }
 
-    /** Returns the query for the quoted schemas in which the user sees a table of records. */
-    String schemasWithRecords() {
-        return "SELECT " + quoted("table_schema")
-                + " FROM information_schema.tables WHERE table_name = 'murmuration_records'";
+    /** Returns what {@link #schemaOf} would if nothing had been set since the login. */
+    String schemaOfLogin(Connection connection) throws SQLException {
+        if (this != POSTGRESQL) {
+            return databaseOf(String.valueOf(connection.getMetaData().getURL()));
+        }
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            // The role decides what "$user" means. Both settings end with the transaction.
+            statement.execute("SET LOCAL role TO DEFAULT; SET LOCAL search_path TO DEFAULT");
+            return schemaOf(connection);
+        } finally {
+            connection.setAutoCommit(true);
+        }
     }
 
-    private String quoted(String name) {
-        return this == POSTGRESQL ? "quote_ident(" + name + ")" : "CONCAT('`', REPLACE(" + name + ", '`', '``'), '`')";
+    /** Returns the database in a URL of MariaDB or MySQL; empty for none. */
+    static String databaseOf(String url) {
+        Matcher parts = DATABASE.matcher(url);
+        return parts.lookingAt() ? parts.group(1) : "";
     }
 
     /** Returns a text that differs between the servers of one database. */

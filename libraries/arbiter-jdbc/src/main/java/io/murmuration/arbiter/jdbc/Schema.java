@@ -1,49 +1,61 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one schema, or database of MariaDB, in which a node with a data source has its tables. A pool
- * lends each connection in the schema in which the application has left it. So statements name the
- * schema, which changes nothing in the connection.
- *
- * <p>A record is never adopted in a schema that the pool does not lead to: it may be that of
- * another deployment.
+ * The one schema, or database of MariaDB, in which a node with a data source has its tables: that
+ * of the setting, or else the one that the pool is configured for. A pool lends each connection in
+ * the schema in which the application has left it. So statements name the schema, which changes
+ * nothing in the connection.
  */
 final class Schema {
 
-    /** Creates the tables that are missing, with this text before their names. */
-    @FunctionalInterface
-    interface Tables {
-        void create(String qualifier) throws SQLException;
+    /**
+     * The settings of a pool. Those that are missing or unknown are empty.
+     *
+     * @param isPlain whether it is known that nothing else prepares its connections
+     */
+    record Pool(String schema, String catalog, String initSql, boolean isPlain) {
+        static final Pool UNKNOWN = new Pool("", "", "", false);
     }
+
+    static final String SETTING = "murmuration.consensus.arbiter.schema";
 
     private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
     private static final String TABLES = "murmuration_";
+    private static final Pattern SETS_SCHEMA = Pattern.compile("(?i)\\b(search_path|schema|use)\\b");
 
     /** The class of the states for a missing table or right. */
     private static final String NO_ACCESS = "42";
 
-    /** The schema that the pool is set to. In PostgreSQL, a rollback can take a connection out. */
-    private final Supplier<Optional<String>> ofPool;
+    private final String named;
+    private final Supplier<Pool> ofPool;
+
+    /** The schemas that were chosen. Older connections of a pool still lead to the former ones. */
+    private final Set<String> used = new HashSet<>();
 
     /** How the names of this cluster begin. */
     private volatile String cluster = "";
 
-    /** The quoted name of the schema and a dot; null until the schema is chosen. */
-    private volatile @Nullable String qualifier;
+    /** The quoted name of the schema; null until that is chosen. */
+    private volatile @Nullable String chosen;
 
-    Schema(Supplier<Optional<String>> ofPool) {
+    /** @param named the value of the setting */
+    Schema(String named, Supplier<Pool> ofPool) {
+        this.named = named;
         this.ofPool = ofPool;
     }
 
@@ -54,109 +66,103 @@ final class Schema {
     }
 
     String qualify(String sql) {
-        String known = qualifier;
-        return known == null ? sql : qualify(sql, known);
+        String known = chosen;
+        return known == null ? sql : sql.replace(TABLES, known + "." + TABLES);
     }
 
-    static String qualify(String sql, String qualifier) {
-        return sql.replace(TABLES, qualifier + TABLES);
-    }
-
-    /** Goes over to the schema of a connection if the tables have moved there, as with a dump. */
-    void follow(Connection connection) throws SQLException {
-        String known = qualifier;
-        if (known == null) {
-            return;
-        }
-        for (String own : texts(connection, Dialect.of(connection).ownSchema())) {
-            if (!known.equals(own + ".")
-                    && recordsIn(connection, known.substring(0, known.length() - 1))
-                            .isEmpty()
-                    && hasCluster(recordsIn(connection, own).orElse(List.of()))) {
-                qualifier = own + ".";
-                LOG.info("the tables of the arbiter have moved: schema={}", own);
-            }
-        }
-    }
-
-    /**
-     * Takes a schema, unless one is chosen. That happens only once it has the tables, as
-     * the user may have no right to create them in a wrong one.
-     */
-    synchronized void choose(Connection connection, Tables tables) throws SQLException {
+    /** Takes the schema at the first login. Later ones follow the record into another schema. */
+    void choose(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        if (qualifier != null || dialect == Dialect.OTHER) {
-            return;
-        }
-        String own = candidate(connection, dialect);
-        Optional<List<String>> records = recordsIn(connection, own);
-        // Tables without records were created for a new cluster.
-        if (!records.map(names -> names.isEmpty() || hasCluster(names)).orElse(false)) {
-            requireNoOther(connection, own);
-        }
-        if (records.isEmpty()) {
-            tables.create(own + ".");
-        }
-        qualifier = own + ".";
-        LOG.info("the arbiter has its tables: schema={}", own);
-    }
-
-    /** Returns the pool's schema, unless it has none or only the connection's has the cluster. */
-    private String candidate(Connection connection, Dialect dialect) throws SQLException {
-        List<String> schemas = new ArrayList<>();
-        Optional<String> set = dialect == Dialect.POSTGRESQL ? ofPool.get() : Optional.empty();
-        if (set.isPresent()) {
-            String sql = "SELECT quote_ident(nspname) FROM pg_namespace WHERE nspname = ?";
-            schemas.addAll(texts(connection, sql, set.get()));
-        }
-        schemas.addAll(texts(connection, dialect.ownSchema()));
-        for (String schema : schemas) {
-            if (hasCluster(recordsIn(connection, schema).orElse(List.of()))) {
-                return schema;
-            }
-        }
-        return schemas.stream()
-                .findFirst()
-                .orElseThrow(() -> new Database.Unfit("the pool has lent a connection that is in no schema"));
-    }
-
-    private void requireNoOther(Connection connection, String own) throws SQLException {
-        for (String other : texts(connection, Dialect.of(connection).schemasWithRecords())) {
-            if (!other.equals(own) && hasCluster(recordsIn(connection, other).orElse(List.of()))) {
-                throw new Database.Unfit("the pool leads to the schema " + own + ", but " + other
-                        + " has the records of this cluster name: have the pool's connections stay in " + other
-                        + ", or give a separate cluster another name or empty tables in " + own);
+        String known = chosen;
+        if (!named.isEmpty()) {
+            take(known, quote(connection, named));
+        } else if (dialect != Dialect.OTHER) {
+            Pool pool = ofPool.get();
+            String set = dialect == Dialect.POSTGRESQL ? pool.schema() : pool.catalog();
+            String own = quote(connection, set.isEmpty() ? dialect.schemaOfLogin(connection) : set);
+            if (known == null) {
+                requireNoDoubt(connection, pool, own);
+                take(null, own);
+            } else if (!own.equals(known)
+                    && hasCluster(connection, own)
+                    && !(wasUsed(own) && hasCluster(connection, known))) {
+                take(known, own);
             }
         }
     }
 
-    private boolean hasCluster(List<String> records) {
-        return records.stream().anyMatch(name -> name.startsWith(cluster));
+    private synchronized boolean wasUsed(String schema) {
+        return used.contains(schema);
     }
 
-    /** Returns the names of the records; empty if there is no table that this user may read. */
-    private static Optional<List<String>> recordsIn(Connection connection, String schema) throws SQLException {
+    /** Does nothing if another login has been faster. */
+    private synchronized void take(@Nullable String known, String own) {
+        if (Objects.equals(chosen, known) && !own.equals(known)) {
+            chosen = own;
+            used.add(own);
+            LOG.info("the arbiter {}: schema={}", known == null ? "has its tables" : "follows its tables", own);
+        }
+    }
+
+    private void requireNoDoubt(Connection connection, Pool pool, String own) throws SQLException {
+        String lent = quote(connection, Dialect.of(connection).schemaOf(connection));
+        if (own.isEmpty()) {
+            throw refusal("the pool is configured for no schema");
+        }
+        String but = "the pool is configured for the schema " + own + ", but ";
+        String lends = "has lent a connection in " + (lent.isEmpty() ? "none" : lent);
+        // A rollback can undo that SQL, so a connection in the configured schema proves nothing.
+        if (SETS_SCHEMA.matcher(pool.initSql()).find()) {
+            throw refusal(but + "its connectionInitSql may set another, and it " + lends);
+        }
+        boolean isNew = !hasCluster(connection, own);
+        if (isNew) {
+            String sql = "SELECT table_schema FROM information_schema.tables WHERE table_name = 'murmuration_records'";
+            for (String name : texts(connection, sql)) {
+                String other = quote(connection, name);
+                if (!other.equals(own) && hasCluster(connection, other)) {
+                    throw refusal(but + other + " has the records of this cluster name");
+                }
+            }
+        }
+        // In a plain pool, that is the application's doing. A busy one may lend nothing else.
+        if (!lent.equals(own) && !pool.isPlain()) {
+            if (isNew || hasCluster(connection, lent)) {
+                throw refusal(but + lends);
+            }
+            LOG.warn("{}{}: set {} if the record in {} is another deployment's", but, lends, SETTING, own);
+        }
+    }
+
+    private static Database.Unfit refusal(String doubt) {
+        return new Database.Unfit(doubt + ": set " + SETTING + " to the schema of this cluster");
+    }
+
+    /** Returns an empty text for no schema. */
+    private static String quote(Connection connection, String name) throws SQLException {
+        String mark = connection.getMetaData().getIdentifierQuoteString();
+        return name.isEmpty() ? "" : mark + name.replace(mark, mark + mark) + mark;
+    }
+
+    /** Returns false also if there is no table that this user may read. */
+    private boolean hasCluster(Connection connection, String schema) throws SQLException {
         try {
-            return Optional.of(texts(
-                    connection, "SELECT name FROM " + schema + ".murmuration_records WHERE name NOT LIKE 'login.%'"));
+            String sql = "SELECT name FROM " + schema + ".murmuration_records WHERE name NOT LIKE 'login.%'";
+            return !schema.isEmpty() && texts(connection, sql).stream().anyMatch(name -> name.startsWith(cluster));
         } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
-                return Optional.empty();
+                return false;
             }
             throw e;
         }
     }
 
-    private static List<String> texts(Connection connection, String sql, String... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setString(i + 1, values[i]);
-            }
+    private static List<String> texts(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
             List<String> all = new ArrayList<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    Optional.ofNullable(rows.getString(1)).ifPresent(all::add);
-                }
+            while (rows.next()) {
+                all.add(rows.getString(1));
             }
             return all;
         }
