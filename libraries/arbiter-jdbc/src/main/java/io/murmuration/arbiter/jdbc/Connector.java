@@ -6,6 +6,7 @@ import java.sql.SQLTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -15,10 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gets connections to the primary of a database. A {@code DataSource} may wait for ever, so each
  * request runs on a thread that can be left behind.
+ *
+ * <p>A request to a data source outlasts its login, and so keeps its place in the queue of a pool.
+ * Its connection goes to a later login. That also makes a request of its own, as the earlier one
+ * may never return.
  */
 final class Connector {
 
@@ -34,9 +41,16 @@ final class Connector {
         boolean admit(Link link) throws SQLException;
     }
 
+    /** Takes a connection away from a session that runs no statement; empty if there is none. */
+    @FunctionalInterface
+    interface Idle {
+        Optional<Link> take() throws InterruptedException;
+    }
+
     /** The packages of drivers. A pool wraps their connections. */
     private static final List<String> DRIVERS = List.of("org.postgresql.", "org.mariadb.", "com.mysql.");
 
+    private static final Logger LOG = LoggerFactory.getLogger(Connector.class);
     private static final int MOST_REQUESTS = 1_000;
 
     /** So many requests wait at a slow pool while the node stops. */
@@ -46,6 +60,21 @@ final class Connector {
     private static final long HEAD_START_MILLIS = 3_000;
 
     private static final long SILENT_HEAD_START_MILLIS = 200;
+
+    /** For how long a connection without a login waits for one. A renewal comes every 5 s. */
+    private static final long SPARE_SECONDS = 6;
+
+    /** For how long a request outlasts its login. Some pools have no limit of their own. */
+    private static final long LATE_MINUTES = 5;
+
+    /** The logins at a data source that have no result, the oldest first. Guarded by itself. */
+    private final List<Login> waiting = new ArrayList<>();
+
+    /** Whether a connection waits for a login. Only one may. Guarded by {@link #waiting}. */
+    private boolean hasSpare;
+
+    /** The logins that are over, and whose requests may still wait. */
+    private final Set<Login> late = ConcurrentHashMap.newKeySet();
 
     private final List<Source> hosts;
     private final boolean isDataSource;
@@ -63,6 +92,7 @@ final class Connector {
     private volatile boolean isPool;
 
     private volatile boolean isInAHurry;
+    private volatile boolean isClosed;
 
     private Connector(List<Source> hosts, boolean isDataSource) {
         this.hosts = hosts;
@@ -86,6 +116,15 @@ final class Connector {
         isInAHurry = true;
     }
 
+    /** Ends the requests that have outlasted their logins. */
+    void close() {
+        isClosed = true;
+        late.forEach(Login::endRequests);
+        synchronized (waiting) {
+            waiting.notifyAll();
+        }
+    }
+
     boolean isInAHurry() {
         return isInAHurry;
     }
@@ -102,8 +141,14 @@ final class Connector {
      * A host that is slow gets the next one beside it: a driver would wait for a host that has
      * gone, in each of the many logins of a backup.
      */
-    Link logIn(Check check) throws SQLException {
+    Link logIn(Check check, Idle idle) throws SQLException {
         Login login = new Login(check);
+        if (isDataSource) {
+            synchronized (waiting) {
+                waiting.add(login);
+                waiting.notifyAll();
+            }
+        }
         Map<Integer, CompletableFuture<Void>> tries = new TreeMap<>();
         for (int place = first;
                 !tries.containsKey(place) && !login.result.isDone();
@@ -120,9 +165,77 @@ final class Connector {
                 for (int more = REQUESTS_IN_A_HURRY - requests.get(); more > 0; more--) {
                     var unused = login.request(place);
                 }
+                var unused = start(() -> login.borrow(idle));
             }
         }
-        return login.await(tries);
+        try {
+            return login.await(tries);
+        } finally {
+            synchronized (waiting) {
+                waiting.remove(login);
+            }
+            if (isDataSource) {
+                login.endRequestsLater();
+            }
+        }
+    }
+
+    private static Thread start(Runnable work) {
+        Thread thread = new Thread(work, "murmuration-arbiter-login");
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    /** Ends the use of a connection that works. In a stop, the pool may lend none again in time. */
+    void release(Link link) {
+        if (isInAHurry && isPool && !isClosed) {
+            var unused = start(() -> passOn(link));
+        } else {
+            link.close();
+        }
+    }
+
+    /** Gives a connection to the login that has waited longest, or else closes it. */
+    private void passOn(Link link) {
+        boolean isTaken = false;
+        try {
+            while (!isTaken) {
+                Optional<Login> next = nextLogin();
+                if (next.isEmpty()) {
+                    return;
+                }
+                var unused = next.get().check.admit(link);
+                isTaken = next.get().result.complete(link);
+            }
+        } catch (SQLException | RuntimeException | InterruptedException e) {
+            // The login still has its own request. The message may show a password.
+            LOG.debug("a connection to the arbiter is not passed on: reason={}", e.getClass());
+        } finally {
+            if (!isTaken) {
+                link.close();
+            }
+        }
+    }
+
+    private Optional<Login> nextLogin() throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SPARE_SECONDS);
+        synchronized (waiting) {
+            while (true) {
+                Optional<Login> next =
+                        waiting.stream().filter(each -> !each.result.isDone()).findFirst();
+                long left = end - System.nanoTime();
+                if (next.isPresent() || hasSpare || left <= 0 || isClosed) {
+                    return next;
+                }
+                hasSpare = true;
+                try {
+                    TimeUnit.NANOSECONDS.timedWait(waiting, left);
+                } finally {
+                    hasSpare = false;
+                }
+            }
+        }
     }
 
     /** The requests for one connection. The first that gets one counts. */
@@ -144,10 +257,7 @@ final class Connector {
                         MOST_REQUESTS + " logins have not returned: give the DataSource a login timeout"));
             }
             CompletableFuture<Void> ended = new CompletableFuture<>();
-            Thread thread = new Thread(() -> connect(place, ended), "murmuration-arbiter-login");
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
+            threads.add(start(() -> connect(place, ended)));
             return ended;
         }
 
@@ -185,24 +295,44 @@ final class Connector {
         private void take(int place) throws SQLException {
             Link link = new Link(hosts.get(place).connect());
             hasConnected = true;
+            String kind = link.connection.getClass().getName();
+            isPool = isDataSource && DRIVERS.stream().noneMatch(kind::startsWith);
             boolean isTaken = false;
+            boolean isLate = false;
             try {
-                String kind = link.connection.getClass().getName();
-                isPool = isDataSource && DRIVERS.stream().noneMatch(kind::startsWith);
-                first = check.admit(link) ? place : (place + 1) % hosts.size();
-                silent.remove(place);
-                isTaken = result.complete(link);
+                if (!isDataSource || !result.isDone()) {
+                    first = check.admit(link) ? place : (place + 1) % hosts.size();
+                    silent.remove(place);
+                    isTaken = result.complete(link);
+                }
+                isLate = isDataSource && !isTaken;
             } finally {
-                if (!isTaken) {
+                if (isLate) {
+                    passOn(link);
+                } else if (!isTaken) {
                     link.close();
                 }
             }
         }
 
+        /** Lets the record and the final backup take turns at the connections that they have. */
+        void borrow(Idle idle) {
+            try {
+                do {
+                    idle.take().ifPresent(Connector.this::passOn);
+                } while (!endsIn(SILENT_HEAD_START_MILLIS, result));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
         boolean endsInHeadStart(int place, CompletableFuture<Void> request) {
             long millis = silent.contains(place) ? SILENT_HEAD_START_MILLIS : HEAD_START_MILLIS;
-            return CompletableFuture.anyOf(result, request)
-                    .handle((any, failure) -> true)
+            return endsIn(millis, CompletableFuture.anyOf(result, request));
+        }
+
+        private static boolean endsIn(long millis, CompletableFuture<?> work) {
+            return work.handle((any, failure) -> true)
                     .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
                     .join();
         }
@@ -219,7 +349,9 @@ final class Connector {
                 return result.orTimeout(Database.RECORD_SECONDS - 1L, TimeUnit.SECONDS)
                         .join();
             } catch (CompletionException e) {
-                threads.forEach(Thread::interrupt);
+                if (!isDataSource) {
+                    threads.forEach(Thread::interrupt);
+                }
                 if (tries.size() > 1) {
                     throw new SQLException(reasons(tries), e);
                 } else if (e.getCause() instanceof TimeoutException) {
@@ -229,6 +361,21 @@ final class Connector {
                         ? failure
                         : new SQLException(String.valueOf(e.getCause()), e);
             }
+        }
+
+        void endRequestsLater() {
+            late.add(this);
+            if (isClosed) {
+                endRequests();
+            } else {
+                CompletableFuture.delayedExecutor(LATE_MINUTES, TimeUnit.MINUTES, Runnable::run)
+                        .execute(this::endRequests);
+            }
+        }
+
+        void endRequests() {
+            late.remove(this);
+            threads.forEach(Thread::interrupt);
         }
 
         private String suspect() {

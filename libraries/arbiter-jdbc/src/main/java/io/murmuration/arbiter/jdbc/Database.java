@@ -14,7 +14,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -91,6 +93,9 @@ final class Database {
 
     private static final int MAPS_SECONDS = 2;
 
+    /** How long a login that borrows a connection waits for the end of a statement there. */
+    private static final long STATEMENT_MILLIS = 200;
+
     /** How long the server may be silent when the kept connection is checked. */
     private static final int CHECK_SECONDS = 3;
 
@@ -117,6 +122,9 @@ final class Database {
     private final Connector connector;
     private final Kept kept = new Kept();
     private final Schema schema;
+
+    /** The sessions that have a connection. */
+    private final Set<Session> connected = ConcurrentHashMap.newKeySet();
 
     /** The {@link Link#server} that is used; null before the first login. */
     private volatile @Nullable String primary;
@@ -154,14 +162,28 @@ final class Database {
 
     /** Gets or checks the connection for files in the background, if that is due. */
     void prepareForFiles() {
-        if (connector.isDataSource()) {
+        if (connector.isDataSource() && !connector.isInAHurry()) {
             kept.tend();
         }
     }
 
     /** Gives back the connection for files, at the latest when its statement ends. */
     void close() {
+        connector.close();
         kept.close();
+    }
+
+    private Optional<Link> takeIdle() throws InterruptedException {
+        for (Session each : connected) {
+            if (each.inUse.tryLock(STATEMENT_MILLIS, TimeUnit.MILLISECONDS)) {
+                try {
+                    return each.giveUp();
+                } finally {
+                    each.inUse.unlock();
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     @Override
@@ -307,7 +329,7 @@ final class Database {
     private final class Kept {
 
         private final Session session = new Session(FILE_SECONDS, null);
-        private final ReentrantLock turn = new ReentrantLock(true);
+        private final ReentrantLock turn = session.inUse;
         private final AtomicBoolean isTended = new AtomicBoolean();
         private volatile long dueNanos = System.nanoTime();
         private volatile boolean isClosed;
@@ -327,7 +349,7 @@ final class Database {
             try {
                 if (needsCheck && session.open != null && !isStillFit(session.open)) {
                     session.open.abort();
-                    session.close();
+                    session.drop();
                 }
                 return session.run(work);
             } finally {
@@ -363,7 +385,7 @@ final class Database {
             isClosed = true;
             if (turn.tryLock()) {
                 try {
-                    session.close();
+                    session.drop();
                 } finally {
                     turn.unlock();
                 }
@@ -379,8 +401,11 @@ final class Database {
         /** This session uses the kept connection if that is free, and else opens its own. */
         private final @Nullable Kept shared;
 
+        /** Guards the connection, which a login may take between two statements in a stop. */
+        private final ReentrantLock inUse = new ReentrantLock(true);
+
         private boolean hasUsedShared;
-        private @Nullable Link open;
+        private volatile @Nullable Link open;
 
         private Session(int seconds, @Nullable Kept shared) {
             this.seconds = seconds;
@@ -548,16 +573,26 @@ final class Database {
                 hasUsedShared = true;
                 return shared.run(work, isFirst);
             }
+            inUse.lock();
+            try {
+                return runOnOwn(work);
+            } finally {
+                inUse.unlock();
+            }
+        }
+
+        private <T> T runOnOwn(Work<T> work) throws IOException {
             if (open != null && !open.server().equals(primary)) {
                 // Giving it back as it came would wait for a server that may have gone.
                 open.abort();
-                close();
+                drop();
             }
             while (true) {
                 boolean wasIdle = open != null;
                 try {
                     if (open == null) {
-                        open = connector.logIn(link -> admit(link, seconds));
+                        open = connector.logIn(link -> admit(link, seconds), Database.this::takeIdle);
+                        connected.add(this);
                     }
                     return attempt(open.connection, work);
                 } catch (SQLException | RuntimeException e) {
@@ -568,7 +603,7 @@ final class Database {
                         // The connection still works, and the caller may make room and go on.
                         throw failure(e);
                     }
-                    close();
+                    drop();
                     if (!wasIdle || !isLost(e)) {
                         throw failure(e);
                     }
@@ -629,11 +664,24 @@ final class Database {
             }
         }
 
+        private Optional<Link> giveUp() {
+            Optional<Link> link = Optional.ofNullable(open);
+            open = null;
+            connected.remove(this);
+            return link;
+        }
+
+        private void drop() {
+            giveUp().ifPresent(Link::close);
+        }
+
         @Override
         public void close() {
-            if (open != null) {
-                open.close();
-                open = null;
+            inUse.lock();
+            try {
+                giveUp().ifPresent(connector::release);
+            } finally {
+                inUse.unlock();
             }
         }
     }

@@ -13,6 +13,7 @@ final class Link implements AutoCloseable {
 
     final Connection connection;
 
+    private boolean isOpen;
     private boolean formerAutoCommit = true;
     private int formerTimeoutMillis = -1;
     private String server = "";
@@ -21,9 +22,14 @@ final class Link implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** Makes each statement a transaction of its own, and asks the server who it is. */
+    /** Makes each statement a transaction of its own, and asks the server who it is, once. */
     void open(int seconds) throws SQLException {
+        if (isOpen) {
+            limit(seconds);
+            return;
+        }
         formerAutoCommit = connection.getAutoCommit();
+        isOpen = true;
         try {
             formerTimeoutMillis = connection.getNetworkTimeout();
             limit(seconds);
@@ -59,7 +65,9 @@ final class Link implements AutoCloseable {
     @Override
     public void close() {
         try (connection) {
-            connection.setAutoCommit(formerAutoCommit);
+            if (isOpen) {
+                connection.setAutoCommit(formerAutoCommit);
+            }
             if (formerTimeoutMillis >= 0) {
                 connection.setNetworkTimeout(Runnable::run, formerTimeoutMillis);
             }
