@@ -1,13 +1,19 @@
 package io.murmuration.arbiter.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +68,77 @@ class DatabaseTest {
             }
         }
         assertThat(asked).containsExactly("refused", "wrong password", "refused", "wrong password");
+    }
+
+    @Test
+    void theDatabaseOfAUrlIsFoundBehindAnyHosts() {
+        assertThat(Stream.of(
+                                "jdbc:mariadb://db/shop",
+                                "jdbc:mariadb:sequential://a:1,[::1]:2/shop?sslCert=/a/b",
+                                "jdbc:mariadb://address=(localSocket=/run/db)/shop?user=x",
+                                "jdbc:mysql://db?sslCert=/a/b",
+                                "jdbc:mysql://db/")
+                        .map(Dialect::databaseOf))
+                .containsExactly("shop", "shop", "shop", "", "");
+    }
+
+    /** Returns a connection that does nothing, and counts down when it is closed unchanged. */
+    private static Connection connection(CountDownLatch closed) {
+        AtomicInteger calls = new AtomicInteger();
+        return (Connection) Proxy.newProxyInstance(
+                DatabaseTest.class.getClassLoader(), new Class<?>[] {Connection.class}, (self, method, values) -> {
+                    if (calls.incrementAndGet() == 1 && method.getName().equals("close")) {
+                        closed.countDown();
+                    }
+                    return null;
+                });
+    }
+
+    @Test
+    void aLoginGetsTheConnectionForWhichAnEarlierOneHasQueuedAndTheCloseEndsTheOtherRequest() throws Exception {
+        CountDownLatch asked = new CountDownLatch(2);
+        CountDownLatch ended = new CountDownLatch(1);
+        Connection lent = connection(new CountDownLatch(1));
+        AtomicInteger places = new AtomicInteger();
+        Connector connector = Connector.atDataSource(() -> {
+            boolean isFirst = places.incrementAndGet() == 1;
+            asked.countDown();
+            try {
+                (isFirst ? asked : new CountDownLatch(1)).await();
+                return lent;
+            } catch (InterruptedException e) {
+                ended.countDown();
+                throw new SQLException(e);
+            }
+        });
+
+        assertThatExceptionOfType(SQLException.class).isThrownBy(() -> connector.logIn(link -> true, Optional::empty));
+        assertThat(connector.logIn(link -> true, Optional::empty).connection == lent)
+                .isTrue();
+
+        connector.close();
+        assertThat(ended.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    @Test
+    void aConnectionThatComesBetweenTwoLoginsWaitsForTheNextAndThenGoesBack() throws Exception {
+        CountDownLatch closed = new CountDownLatch(1);
+        Semaphore lends = new Semaphore(0);
+        Connector connector = Connector.atDataSource(() -> {
+            lends.acquireUninterruptibly();
+            return connection(closed);
+        });
+        assertThatExceptionOfType(SQLException.class).isThrownBy(() -> connector.logIn(link -> true, Optional::empty));
+
+        lends.release();
+        assertThat(closed.await(1, TimeUnit.SECONDS)).isFalse();
+        var unused = connector.logIn(link -> true, Optional::empty);
+        assertThat(closed.getCount()).isOne();
+
+        lends.release();
+        assertThat(closed.await(1, TimeUnit.MINUTES))
+                .as("the connection that no login needs is closed")
+                .isTrue();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.TransientBackups;
@@ -34,6 +35,7 @@ class MariaDbContractTest extends SqlContract {
     private static final String WAIT_FOR_REPLICA = "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC,"
             + " GLOBAL rpl_semi_sync_master_timeout = 4294967295, GLOBAL rpl_semi_sync_master_enabled = ON";
 
+    private final List<String> databases = new ArrayList<>();
     private LocalServer server;
     private int port;
 
@@ -260,8 +262,33 @@ class MariaDbContractTest extends SqlContract {
 
     @Override
     String createSchema(String name) throws SQLException {
-        execute(administration(), "CREATE DATABASE `" + name + "`");
-        return "`" + name + "`";
+        String quoted = "`" + name.replace("`", "``") + "`";
+        execute(administration(), "CREATE DATABASE " + quoted);
+        databases.add(quoted);
+        return quoted;
+    }
+
+    /** A node with a data source would see the records in the databases of earlier tests. */
+    @Override
+    void createPlace(String place) throws SQLException {
+        for (String earlier : databases) {
+            execute(administration(), "DROP DATABASE " + earlier);
+        }
+        databases.clear();
+        super.createPlace(place);
+        databases.add(place);
+    }
+
+    @Test
+    void theCatalogOfThePoolCountsBeforeTheDatabaseOfItsUrl() throws Exception {
+        createSchema("app");
+        try (HikariDataSource pool = pool(2);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pool.setCatalog("app");
+            pooled.swap("shop.record", null, bytes("a"));
+
+            assertThat(count("app.murmuration_records")).isOne();
+        }
     }
 
     @Override

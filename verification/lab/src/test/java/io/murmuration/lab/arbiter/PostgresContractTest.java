@@ -77,8 +77,9 @@ class PostgresContractTest extends SqlContract {
 
     @Override
     String createSchema(String name) throws SQLException {
-        execute(List.of("CREATE SCHEMA \"" + name + "\""));
-        return name.matches("\\w+") ? name : "\"" + name + "\"";
+        String quoted = '"' + name.replace("\"", "\"\"") + '"';
+        execute(List.of("CREATE SCHEMA " + quoted));
+        return quoted;
     }
 
     @Override
@@ -118,14 +119,58 @@ class PostgresContractTest extends SqlContract {
     void aRunningNodeFollowsItsTablesIntoAnotherSchema() throws Exception {
         try (HikariDataSource pool = pool(3);
                 Arbiter pooled = Arbiters.open("datasource", system)) {
-            pool.setConnectionInitSql("SET search_path TO moved, public");
-            pool.setAutoCommit(true);
+            pool.setJdbcUrl(url() + "&currentSchema=moved,public");
             pooled.swap("shop.record", null, bytes("a"));
 
             execute(List.of("ALTER SCHEMA public RENAME TO moved"));
 
             assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
             assertThat(pooled.read("shop.record")).isPresent();
+        }
+    }
+
+    @Test
+    void aRunningNodeFollowsTheSearchPathOnlyToItsRecordAndNotBackToAFormerCopy() throws Exception {
+        createSchema("copy");
+        withSetting("copy", named -> named.read("r"));
+        PGSimpleDataSource address = new PGSimpleDataSource();
+        address.setUrl(url().replace(":" + port(), ":" + relay.port()));
+        ArbiterDataSource.set(system, address);
+        Arbiter pooled = closedLater(Arbiters.open("datasource", system));
+        pooled.swap("shop.record", null, bytes("a"));
+
+        assertThat(readAfterALoginIn("copy", address, pooled)).isEqualTo(bytes("a"));
+        withSetting("copy", named -> named.swap("shop.record", null, bytes("b")));
+        assertThat(readAfterALoginIn("copy", address, pooled)).isEqualTo(bytes("b"));
+        assertThat(readAfterALoginIn("public", address, pooled)).isEqualTo(bytes("b"));
+    }
+
+    private byte[] readAfterALoginIn(String schema, PGSimpleDataSource address, Arbiter pooled) throws IOException {
+        address.setCurrentSchema(schema);
+        relay.cut();
+        relay.heal();
+        return pooled.read("shop.record").orElseThrow().bytes();
+    }
+
+    @Test
+    void aRoleThatATenantHasLeftDoesNotChooseTheSchema() throws Exception {
+        execute(List.of("CREATE ROLE acme SUPERUSER", "CREATE SCHEMA acme"));
+        try (HikariDataSource pool = pool(1)) {
+            execute(List.of(DROP_TABLES));
+            try (Connection application = pool.getConnection();
+                    Statement statement = application.createStatement()) {
+                statement.execute("SET ROLE acme");
+                application.commit();
+            }
+
+            try (Arbiter pooled = Arbiters.open("datasource", system)) {
+                pooled.put("shop.backup", out -> out.write(7));
+            }
+
+            assertThat(count("public.murmuration_files")).isOne();
+            try (Connection application = pool.getConnection()) {
+                assertThat(application.getSchema()).isEqualTo("acme");
+            }
         }
     }
 
@@ -150,7 +195,7 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
-    void theSchemaOfThePoolCountsWhenARollbackHasUndoneItUnlessTheClusterIsWhereThatLeads() throws Exception {
+    void theSchemaOfThePoolCountsWhenARollbackHasUndoneIt() throws Exception {
         createSchema("app");
         create("earlier.record", "a");
         try (HikariDataSource pool = pool(1)) {
@@ -164,7 +209,9 @@ class PostgresContractTest extends SqlContract {
                 pooled.put("new.backup", out -> out.write(7));
             }
             try (Arbiter pooled = Arbiters.open("datasource", system)) {
-                assertThat(pooled.read("earlier.record")).isPresent();
+                assertThatIOException()
+                        .isThrownBy(() -> pooled.read("earlier.record"))
+                        .withMessageContainingAll("\"app\"", "\"public\" has the records");
             }
 
             assertThat(count("app.murmuration_files")).isOne();

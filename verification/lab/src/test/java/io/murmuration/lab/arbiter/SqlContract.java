@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.murmuration.arbiter.jdbc.ArbiterDataSource;
 import io.murmuration.consensus.Backup;
@@ -30,9 +33,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.ThrowingConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +48,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 abstract class SqlContract extends ServerContract {
 
     private static final String MANUAL = "docs/operation/arbiter.md";
+
+    private static final String SETTING = "murmuration.consensus.arbiter.schema";
 
     static final String DROP_TABLES = "DROP TABLE murmuration_chunks, murmuration_files, murmuration_records";
 
@@ -252,7 +261,7 @@ abstract class SqlContract extends ServerContract {
     }
 
     HikariDataSource pool(int size) throws IOException {
-        // This creates the tables, as MariaDB has the same names in the databases of other tests.
+        // This creates the tables.
         arbiter.read("r");
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url(port(), "test"));
@@ -311,71 +320,164 @@ abstract class SqlContract extends ServerContract {
         }
     }
 
-    /** Has the data source lend connections in this schema from now on. */
-    private void lendIn(String schema) {
-        ArbiterDataSource.set(system, new HikariDataSource() {
+    @Test
+    void inAStopRecordsAndFilesTakeTurnsAtTheOneConnectionThatIsLeft() throws Exception {
+        try (HikariDataSource pool = pool(2);
+                Connection application = pool.getConnection();
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            String version = pooled.swap("r", null, bytes("a")).orElseThrow();
+
+            pooled.hurry();
+            save(new TransientBackups(pooled, "shop", 24), 1);
+
+            assertThat(pooled.swap("r", version, bytes("b"))).isPresent();
+            assertThat(pooled.list("")).hasSize(1);
+            assertThat(application.isClosed()).isFalse();
+        }
+    }
+
+    /** Has a data source of an unknown kind lend connections in this schema from now on. */
+    private void lendIn(ActorSystem<?> node, @Nullable String schema) {
+        ArbiterDataSource.set(node, new HikariDataSource() {
             @Override
             public Connection getConnection() throws SQLException {
                 Connection connection = DriverManager.getConnection(url(relay.port(), "test"));
-                switchSchema(connection, schema);
+                if (schema != null) {
+                    switchSchema(connection, schema);
+                }
                 return connection;
             }
         });
     }
 
+    /** Does a call at a node whose setting names this schema, and whose pool leads elsewhere. */
+    void withSetting(String schema, ThrowingConsumer<Arbiter> call) {
+        ActorSystem<Void> node = ActorSystem.create(
+                Behaviors.empty(),
+                "named",
+                ConfigFactory.parseMap(Map.of("akka.actor.provider", "local", SETTING, schema)));
+        try (Arbiter named = Arbiters.open("datasource", node)) {
+            lendIn(node, null);
+            call.accept(named);
+        } finally {
+            node.terminate();
+        }
+    }
+
+    @Test
+    void theSettingNamesTheSchemaWhateverThatIsCalledAndWhoeverElseHasTheRecord() throws Exception {
+        create("twin.record", "first");
+        String name = "A's \"b\" `c`; ?" + database;
+        String second = createSchema(name);
+
+        withSetting(name, named -> {
+            assertThat(named.swap("twin.record", null, bytes("second"))).isPresent();
+            named.put("twin.backup", out -> out.write(7));
+        });
+
+        assertThat(count(second + ".murmuration_records")).isOne();
+        assertThat(count(second + ".murmuration_chunks")).isOne();
+        assertThat(textOf("twin.record")).isEqualTo("first");
+    }
+
     @Test
     void aNodeStaysInItsSchemaWhereverItsLaterConnectionsAre() throws Exception {
-        String own = createSchema("Own's " + database);
         String other = createSchema("other_" + database);
         Arbiter pooled = closedLater(Arbiters.open("datasource", system));
-        lendIn("Own's " + database);
+        lendIn(system, null);
         String version = pooled.swap("stays.record", null, bytes("a")).orElseThrow();
         pooled.list("stays.");
 
-        lendIn("other_" + database);
+        lendIn(system, "other_" + database);
         relay.cut();
         relay.heal();
         pooled.hurry();
         pooled.put("stays.final", out -> out.write(7));
 
-        assertThat(count(own + ".murmuration_chunks")).isOne();
+        assertThat(count("murmuration_chunks")).isOne();
         assertThat(pooled.swap("stays.record", version, bytes("b"))).isPresent();
         assertThatIOException().isThrownBy(() -> count(other + ".murmuration_records"));
     }
 
     @Test
-    void aNodeFoundsNoClusterBesideTheSchemaThatHasItsRecord() throws Exception {
-        String own = createSchema("own_" + database);
-        String other = createSchema("other_" + database);
-        lendIn("own_" + database);
-        closedLater(Arbiters.open("datasource", system)).swap("one.test", null, bytes("a"));
+    void aNodeFoundsNoClusterBesideTheSchemaThatHasItsRecordEvenInEmptyTables() throws Exception {
+        String other = "other_" + database;
+        createSchema(other);
+        withSetting(other, named -> named.swap("one.test", null, bytes("a")));
+        arbiter.read("r");
         Arbiter next = closedLater(Arbiters.open("datasource", system));
+        lendIn(system, null);
 
-        lendIn("other_" + database);
-        assertThatIOException().isThrownBy(() -> next.read("one.record")).withMessageContainingAll(own, other);
-        assertThatIOException().isThrownBy(() -> count(other + ".murmuration_records"));
-
-        closedLater(Arbiters.open("datasource", system)).swap("another.record", null, bytes("a"));
-        assertThatIOException().isThrownBy(() -> next.list("one.")).withMessageContainingAll(own, other);
-
-        lendIn("own_" + database);
-        assertThat(next.read("one.test")).isPresent();
+        assertThatIOException().isThrownBy(() -> next.read("one.record")).withMessageContainingAll(other, SETTING);
+        assertThat(next.swap("another.record", null, bytes("a"))).isPresent();
     }
 
     @Test
-    void clustersOfOneNameStaySeparateInSchemasThatHaveTheirTables() throws Exception {
-        create("twin.record", "first");
-        String second = createSchema("second_" + database);
-        lendIn("second_" + database);
-        // This creates the tables.
-        closedLater(Arbiters.open("datasource", system)).read("none.record");
+    void emptyTablesInTheSchemaOfATenantHideNoRecord() throws Exception {
+        create("shop.record", "a");
+        String tenant = "tenant_" + database;
+        createSchema(tenant);
+        withSetting(tenant, named -> named.read("r"));
+        lendIn(system, tenant);
 
-        closedLater(Arbiters.open("datasource", system)).swap("twin.record", null, bytes("second"));
+        assertThat(closedLater(Arbiters.open("datasource", system)).read("shop.record"))
+                .isPresent();
+    }
 
+    @Test
+    void aPoolOfAnUnknownKindThatLendsInAnotherSchemaFoundsNothingAndChoosesNoneOfTwoRecords() throws Exception {
+        String other = "other_" + database;
+        createSchema(other);
+        Arbiter first = closedLater(Arbiters.open("datasource", system));
+        lendIn(system, other);
+        assertThatIOException().isThrownBy(() -> first.read("two.record")).withMessageContainingAll(other, SETTING);
+
+        lendIn(system, null);
+        assertThat(first.swap("two.record", null, bytes("a"))).isPresent();
+        assertThat(textOf("two.record")).isEqualTo("a");
+
+        withSetting(other, named -> named.swap("two.record", null, bytes("b")));
+        lendIn(system, other);
         Arbiter next = closedLater(Arbiters.open("datasource", system));
-        assertThat(next.read("twin.record").orElseThrow().bytes()).isEqualTo(bytes("second"));
-        assertThat(count(second + ".murmuration_records")).isOne();
-        assertThat(textOf("twin.record")).isEqualTo("first");
+        assertThatIOException().isThrownBy(() -> next.read("two.record")).withMessageContainingAll(other, SETTING);
+    }
+
+    @Test
+    void aFirstStartOnAConnectionThatATenantHasLeftUsesTheSchemaOfTheLoginAndChangesNothing() throws Exception {
+        String tenant = "tenant_" + database;
+        createSchema(tenant);
+        try (HikariDataSource pool = pool(1)) {
+            pool.setAutoCommit(true);
+            try (Connection application = pool.getConnection()) {
+                // The pool does not see this.
+                switchSchema(application.unwrap(Connection.class), tenant);
+            }
+
+            try (Arbiter pooled = Arbiters.open("datasource", system)) {
+                pooled.put("shop.backup", out -> out.write(7));
+            }
+
+            assertThat(arbiter.list("")).containsExactly("shop.backup");
+            try (Connection application = pool.getConnection()) {
+                assertThat(Arrays.asList(application.getSchema(), application.getCatalog()))
+                        .contains(tenant);
+            }
+        }
+    }
+
+    @Test
+    void aPoolWhoseFirstStatementSetsTheSchemaAdoptsNoRecordOfAnotherDeployment() throws Exception {
+        create("shop.record", "a");
+        String own = "own_" + database;
+        createSchema(own);
+        try (HikariDataSource pool = pool(2);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pool.setConnectionInitSql((kind().equals("mariadb") ? "USE " : "SET search_path TO ") + own);
+
+            assertThatIOException()
+                    .isThrownBy(() -> pooled.read("shop.record"))
+                    .withMessageContainingAll("connectionInitSql", own, SETTING);
+        }
     }
 
     @ParameterizedTest
