@@ -123,8 +123,10 @@ class DatabaseTest {
     @Test
     void aConnectionThatComesBetweenTwoLoginsWaitsForTheNextAndThenGoesBack() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);
+        Semaphore asks = new Semaphore(0);
         Semaphore lends = new Semaphore(0);
         Connector connector = Connector.atDataSource(() -> {
+            asks.release();
             lends.acquireUninterruptibly();
             return connection(closed);
         });
@@ -132,7 +134,12 @@ class DatabaseTest {
 
         lends.release();
         assertThat(closed.await(1, TimeUnit.SECONDS)).isFalse();
-        var unused = connector.logIn(link -> true, Optional::empty);
+        // A login that is served at once would make no request of its own.
+        Connector.Check afterItsRequest = link -> {
+            asks.acquireUninterruptibly(2);
+            return true;
+        };
+        var unused = connector.logIn(afterItsRequest, Optional::empty);
         assertThat(closed.getCount()).isOne();
 
         lends.release();
