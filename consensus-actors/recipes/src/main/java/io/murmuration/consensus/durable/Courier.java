@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a <em>crash loop</em>, each crash takes the whole store back to a backup. The first trial
  * of a visit then waits until a backup has its failure. If that failure is found again, any item of
- * the visit may be the cause, so each of them is tried like that. So is what it may have sent: a
- * crash would else take its success back, and count against it.
+ * the visit may be the cause, so each of them is tried like that. {@link Suspects} keeps the
+ * items of other entities from taking its success back.
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
@@ -102,6 +102,9 @@ public final class Courier {
 
     private static final String IN_CRASH_LOOP =
             "all instances have crashed repeatedly, so what may be the cause waits for the next backup";
+
+    private static final String ANOTHER_IS_TRIED =
+            "all instances have crashed repeatedly, so it waits while what may be the cause is tried alone";
 
     /** The process was frozen if it has not ticked for so long. */
     private static final long FROZEN_MILLIS = 3_000;
@@ -189,7 +192,7 @@ public final class Courier {
         /** Whether each of its trials waits for a backup, in a crash loop. */
         boolean isCareful;
 
-        /** Whether it may have what an item has sent that had failed before. */
+        /** Whether a crash now would take back the success of a retry, in a crash loop. */
         boolean followsRetry;
 
         /** Whether it is among the {@link Trials} of its node. */
@@ -343,8 +346,12 @@ public final class Courier {
             Visit visit = new Visit(first.id(), Math.min(first.sinceMillis(), first.dueMillis()), first.pauses());
             visits.put(visit.id, visit);
             placed.add(visit);
-            effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis));
+            effects.read(due(visit, EntityQuery.Due.NONE_HELD, nowMillis));
         }
+    }
+
+    private EntityQuery.Due due(Visit visit, int heldDepth, long nowMillis) {
+        return new EntityQuery.Due(targets.apply(visit.id), nowMillis, heldDepth, effects.lastingRevision() != NEVER);
     }
 
     /** Those who wait for room would else come back together, and one would get it each time. */
@@ -428,7 +435,11 @@ public final class Courier {
         if (batch.nextMillis() > nowMillis) {
             visit.laterMillis = Math.min(visit.laterMillis, batch.nextMillis());
         }
-        visit.followsRetry |= batch.followsRetry();
+        if (batch.caution() == EntityQuery.Caution.WAIT && !batch.items().isEmpty()) {
+            postpone(visit, ANOTHER_IS_TRIED, nowMillis);
+            return;
+        }
+        visit.followsRetry |= batch.caution() == EntityQuery.Caution.TRY;
         Target entity = targets.apply(id);
         batch.items().forEach(item -> visit.items.add(effects.trials().corrected(entity, item)));
         Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
@@ -486,12 +497,8 @@ public final class Courier {
         boolean wasDue = progress.dueMillis() <= startMillis && mayHaveBegun;
         return item.hasNoTryLeft()
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
-                || isNewSuspect(visit, item);
-    }
-
-    /** An item that no former holder has had can still repeat what has ended that holder. */
-    private boolean isNewSuspect(Visit visit, Item item) {
-        return item.followsSkipped(startMillis) || (visit.followsRetry && item.revision() > effects.lastingRevision());
+                || item.followsSkipped(startMillis)
+                || visit.followsRetry;
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
@@ -645,8 +652,14 @@ public final class Courier {
 
     private void settled(Visit visit, long nowMillis) {
         visit.hasProgressed = true;
-        visit.hasPassedMessage |= !Objects.requireNonNull(visit.item).isReminder();
-        proceed(visit, nowMillis);
+        Item item = Objects.requireNonNull(visit.item);
+        visit.hasPassedMessage |= !item.isReminder();
+        if (item.value().progress().failures() >= Item.TRIED_ALONE && effects.lastingRevision() != NEVER) {
+            // The next turn may be that of another entity.
+            lookAgain(visit, nowMillis);
+        } else {
+            proceed(visit, nowMillis);
+        }
     }
 
     /** No message may pass one that is still stored. */
@@ -713,7 +726,7 @@ public final class Courier {
         if (depth != EntityQuery.Due.NONE_HELD && visit.item != null && !visit.item.isReminder()) {
             leaveItem(visit);
             visit.isPassing = true;
-            effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis, depth));
+            effects.read(due(visit, depth, nowMillis));
         } else {
             proceed(visit, nowMillis);
         }

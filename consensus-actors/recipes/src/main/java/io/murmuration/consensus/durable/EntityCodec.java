@@ -33,6 +33,9 @@ public final class EntityCodec {
 
     private static final List<Verdict> VERDICTS = List.of(Verdict.values());
 
+    private static final List<EntityQuery.Caution> CAUTIONS =
+            List.of(EntityQuery.Caution.NONE, EntityQuery.Caution.TRY, EntityQuery.Caution.WAIT);
+
     private EntityCodec() {}
 
     /** Returns a command. Decode its answer with {@link #decodeResult}. */
@@ -61,7 +64,11 @@ public final class EntityCodec {
                 load.entity().write(out.u1(LOAD)).guards(List.of(load.guard())).i8(load.knownRevision());
                 optional(out, load.item(), item -> write(out, item));
             } else if (query instanceof EntityQuery.Due due) {
-                due.entity().write(out.u1(DUE)).i8(due.nowMillis()).i4(due.heldDepth());
+                due.entity()
+                        .write(out.u1(DUE))
+                        .i8(due.nowMillis())
+                        .i4(due.heldDepth())
+                        .flag(due.isInCrashLoop());
             } else if (query instanceof EntityQuery.Agenda agenda) {
                 out.u1(AGENDA)
                         .text(agenda.type())
@@ -132,7 +139,7 @@ public final class EntityCodec {
         int kind = in.u1();
         EntityQuery query = switch (kind) {
             case LOAD -> new EntityQuery.Load(Target.read(in), guard(in), in.i8(), settlement(in));
-            case DUE -> new EntityQuery.Due(Target.read(in), in.i8(), in.i4());
+            case DUE -> new EntityQuery.Due(Target.read(in), in.i8(), in.i4(), in.flag());
             case AGENDA ->
                 new EntityQuery.Agenda(Target.readType(in), in.u2(), Target.readName(in, EntityKeys.ID_BYTES), in.i8());
             case COUNT -> new EntityQuery.Count(Target.readType(in));
@@ -196,10 +203,10 @@ public final class EntityCodec {
         });
     }
 
-    static void writeBatch(Output out, List<Item> items, long nextMillis, boolean followsRetry) {
+    static void writeBatch(Output out, List<Item> items, long nextMillis, EntityQuery.Caution caution) {
         out.i4(items.size());
         items.forEach(item -> item.value().write(out.key(item.name()).i8(item.revision())));
-        out.i8(nextMillis).flag(followsRetry);
+        out.i8(nextMillis).u1(CAUTIONS.indexOf(caution));
     }
 
     public static EntityQuery.Batch decodeBatch(byte[] answer) {
@@ -211,7 +218,12 @@ public final class EntityCodec {
                                 in.count(Limits.ENTRIES, "items"),
                                 item -> new Item(item.key(), item.i8(), Pending.read(item))),
                         in.i8(),
-                        in.flag()));
+                        caution(in.u1())));
+    }
+
+    private static EntityQuery.Caution caution(int code) {
+        Input.check(code < CAUTIONS.size(), "the caution of a batch is unknown");
+        return CAUTIONS.get(code);
     }
 
     static void writePage(Output out, List<EntityQuery.Appointment> appointments) {

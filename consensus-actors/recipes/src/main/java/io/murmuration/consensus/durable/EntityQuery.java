@@ -34,12 +34,16 @@ public sealed interface EntityQuery {
      * @param heldDepth of a message that has to wait, to read only what may pass it: the reminders
      *     and the deeper messages; that visits all before them
      */
-    record Due(Target entity, long nowMillis, int heldDepth) implements EntityQuery {
+    record Due(Target entity, long nowMillis, int heldDepth, boolean isInCrashLoop) implements EntityQuery {
 
         static final int NONE_HELD = -1;
 
         public Due(Target entity, long nowMillis) {
             this(entity, nowMillis, NONE_HELD);
+        }
+
+        public Due(Target entity, long nowMillis, int heldDepth) {
+            this(entity, nowMillis, heldDepth, false);
         }
     }
 
@@ -48,9 +52,17 @@ public sealed interface EntityQuery {
      *
      * @param items in the order of their delivery
      * @param nextMillis when the first of the others is due; {@link Courier#NEVER} if there is none
-     * @param followsRetry whether any entity has just tried an item that had failed before
      */
-    record Batch(long revision, List<Item> items, long nextMillis, boolean followsRetry) {}
+    record Batch(long revision, List<Item> items, long nextMillis, Caution caution) {}
+
+    /** What a crash loop asks of the items of a batch. */
+    enum Caution {
+        NONE,
+        /** They are on trial, as a crash would take back the success of a retry. */
+        TRY,
+        /** They wait while another entity has an item in its last tries. */
+        WAIT
+    }
 
     /**
      * Reads when the entities of a slot have something due. It visits one message of each.

@@ -43,7 +43,7 @@ final class EntityReads {
                             .read(EntityTable.all(load.entity().type())),
                     out -> EntityCodec.writeLoaded(out, load(load)));
         } else if (query instanceof EntityQuery.Due due) {
-            return reading(due.entity().type(), out -> due(due).write(out, table.followsRetry()));
+            return reading(due.entity().type(), out -> due(due).write(out, caution(due)));
         } else if (query instanceof EntityQuery.Agenda agenda) {
             return reading(agenda.type(), out -> EntityCodec.writePage(out, page(agenda)));
         }
@@ -98,6 +98,12 @@ final class EntityReads {
         return batch;
     }
 
+    private EntityQuery.Caution caution(EntityQuery.Due due) {
+        return due.isInCrashLoop()
+                ? table.suspects.cautionFor(due.entity(), due.nowMillis())
+                : EntityQuery.Caution.NONE;
+    }
+
     private static Item item(Bytes prefix, KeyValue entry) {
         Bytes name = EntityKeys.part(entry.key(), prefix.size(), entry.key().size());
         return new Item(name, entry.modRevision(), Pending.decode(entry.value()));
@@ -144,8 +150,8 @@ final class EntityReads {
             return items.add(item);
         }
 
-        void write(Output out, boolean followsRetry) {
-            EntityCodec.writeBatch(out, items, nextMillis, followsRetry);
+        void write(Output out, EntityQuery.Caution caution) {
+            EntityCodec.writeBatch(out, items, nextMillis, caution);
         }
     }
 

@@ -60,22 +60,16 @@ public final class EntityTable {
     /** A type without a quota of its own gets one part in so many of the store's. */
     private static final int QUOTA_PART = 4;
 
-    /** By then, a backup of a crash loop has the outcome of a retry. */
-    private static final long RETRY_NANOS = 60_000_000_000L;
-
     private final Host host;
     private final KeyStore keys;
     private final MessageIds ids;
-
-    /** The log time of the last command. No snapshot has this or the next: they only delay. */
-    private long appliedNanos = Long.MIN_VALUE;
-
-    private long retriedUntilNanos = Long.MIN_VALUE;
+    final Suspects suspects;
 
     public EntityTable(Host host) {
         this.host = host;
         keys = host.keys();
         ids = new MessageIds(keys);
+        suspects = new Suspects(keys);
     }
 
     /** Returns the log time at which the next ids are deleted; {@link Long#MAX_VALUE} = never. */
@@ -86,11 +80,6 @@ public final class EntityTable {
     /** Deletes ids of messages that have expired. */
     public void elapsed(long logNanos) {
         ids.elapsed(logNanos);
-    }
-
-    /** Returns whether the last command has followed the retry of an item closely. */
-    boolean followsRetry() {
-        return appliedNanos < retriedUntilNanos;
     }
 
     /** Reads a command. */
@@ -228,8 +217,7 @@ public final class EntityTable {
                 changes.plan(command);
                 changes.apply();
             }
-            appliedNanos = at.logNanos();
-            retriedUntilNanos = changes.isRetry ? appliedNanos + RETRY_NANOS : retriedUntilNanos;
+            suspects.applied(at.logNanos(), changes.isRetry);
             EntityCodec.writeResult(answer, verdict, changes.count);
         }
 

@@ -15,6 +15,9 @@ public record Item(Bytes name, long revision, Pending value) {
     /** It is set aside after so many failures. */
     public static final int MAX_FAILURES = 5;
 
+    /** After so many failures, it is tried alone. */
+    static final int TRIED_ALONE = MAX_FAILURES - 2;
+
     static final int ERROR_CHARS = 300;
 
     private static final long FIRST_PAUSE_MILLIS = 1_000;

@@ -63,11 +63,7 @@ public final class Trials {
     }
 
     private static int room(int failures) {
-        return switch (failures) {
-            case 1 -> 1;
-            case 2 -> ROOM / 8;
-            default -> ROOM;
-        };
+        return failures >= Item.TRIED_ALONE ? ROOM : failures == 1 ? 1 : ROOM / 8;
     }
 
     synchronized void end(Object trial) {

@@ -37,7 +37,7 @@ class CourierTest implements Courier.Effects {
                 progress, new Pending.Repetition(1_000, missed), "", new Payload(1, "", "", Bytes.of("tick")));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
         Item item = new Item(EntityKeys.reminder("r"), revision, reminder);
-        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, false), LATER);
+        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
     }
 
     private void inherit(long revision, Pending.Progress progress, MissedTicks missed) {
@@ -101,14 +101,14 @@ class CourierTest implements Courier.Effects {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, delivered", "true, 1 failures"})
-    void inACrashLoopANewMessageWaitsForABackupOnlyAfterARetry(boolean followsRetry, String first) {
+    @CsvSource({"NONE, delivered", "TRY, 1 failures", "WAIT, ''"})
+    void inACrashLoopANewMessageGetsTheCautionThatTheStoreNames(EntityQuery.Caution caution, String first) {
         Item message = new Item(EntityKeys.message(1), 11, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         lastingRevision = 10;
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, followsRetry), LATER);
+        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, caution), LATER);
 
-        assertThat(written).containsExactly(first);
+        assertThat(String.join(", ", written)).isEqualTo(first);
     }
 
     @Test
@@ -142,7 +142,7 @@ class CourierTest implements Courier.Effects {
     void remindersPassAMessageThatWaitsForAnotherRelease() {
         Item message = new Item(EntityKeys.message(1), 8, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, false), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
         courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
@@ -154,7 +154,7 @@ class CourierTest implements Courier.Effects {
                 new Pending.Progress(0, 0, Item.MAX_FAILURES), null, "", new Payload(1, "", "", Bytes.EMPTY));
         Item message = new Item(EntityKeys.message(1), 8, spent);
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, false), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
         courier.failed("ann", CoordinationException.refused(Reason.QUOTA, "the store is full"), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);

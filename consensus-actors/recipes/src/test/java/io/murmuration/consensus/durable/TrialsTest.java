@@ -159,7 +159,10 @@ class TrialsTest {
         @Override
         public void read(EntityQuery.Due query) {
             List<Item> items = query.heldDepth() == EntityQuery.Due.NONE_HELD ? List.of(stored.get(own)) : List.of();
-            after(1, () -> courier.read(own, new EntityQuery.Batch(revision, items, Courier.NEVER, false), now));
+            after(
+                    1,
+                    () -> courier.read(
+                            own, new EntityQuery.Batch(revision, items, Courier.NEVER, EntityQuery.Caution.NONE), now));
         }
 
         @Override

@@ -138,7 +138,7 @@ class CrashLoopTest {
             ofCarl(at);
         };
         int crashes = 0;
-        for (int calm = 0; calm < steps && crashes < 30; calm++) {
+        for (int calm = 0; calm < steps && crashes < 18; calm++) {
             if (platform.running.isEmpty() && isSplit) {
                 platform.launch(1, "murmuration.membership.tags.role = notes");
                 platform.launch(1, "murmuration.membership.tags.role = carls");

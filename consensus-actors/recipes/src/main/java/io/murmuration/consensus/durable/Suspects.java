@@ -1,0 +1,107 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.durable.EntityQuery.Caution;
+import io.murmuration.consensus.machine.KeyStore;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica tells the couriers of all nodes in a crash loop. A crash there counts against each
+ * trial whose outcome no backup has, at whichever node. So the items in their last tries take turns
+ * in one order, and all others wait for them.
+ *
+ * <p>No snapshot has any of this, and no command depends on it. It only delays deliveries.
+ */
+final class Suspects {
+
+    /** By then, a backup of a crash loop has the outcome of a retry. */
+    private static final long RETRY_NANOS = 60_000_000_000L;
+
+    /** A turn that has not begun by then is lost: no node may run that entity. */
+    private static final long PATIENCE_MILLIS = 30_000;
+
+    /** So many turns fit into the time for which a crash loop lasts. */
+    private static final int MOST = 16;
+
+    private record Suspect(Bytes key, Pending.Progress found) {}
+
+    private final KeyStore keys;
+
+    /** Null until a courier asks. */
+    private @Nullable ArrayDeque<Suspect> turns;
+
+    private long turnMillis;
+
+    /** The log time of the last command. */
+    private long appliedNanos = Long.MIN_VALUE;
+
+    private long retriedUntilNanos = Long.MIN_VALUE;
+
+    Suspects(KeyStore keys) {
+        this.keys = keys;
+    }
+
+    /** @param isRetry whether it begins or ends the trial of an item that has failed before */
+    void applied(long logNanos, boolean isRetry) {
+        appliedNanos = logNanos;
+        if (isRetry) {
+            retriedUntilNanos = logNanos + RETRY_NANOS;
+        }
+    }
+
+    Caution cautionFor(Target entity, long nowMillis) {
+        if (turns == null) {
+            turns = find();
+            turnMillis = nowMillis;
+        }
+        while (!turns.isEmpty() && isOver(turns.element(), nowMillis)) {
+            turns.remove();
+            turnMillis = nowMillis;
+        }
+        if (!turns.isEmpty() && !turns.element().key().startsWith(entity.pending())) {
+            return Caution.WAIT;
+        }
+        return appliedNanos < retriedUntilNanos ? Caution.TRY : Caution.NONE;
+    }
+
+    /** An item that has got a new time has been handled, or has failed without a crash. */
+    private boolean isOver(Suspect suspect, long nowMillis) {
+        KeyValue entry = keys.get(suspect.key());
+        if (entry == null) {
+            return true;
+        }
+        Pending.Progress now = Pending.decode(entry.value()).progress();
+        return now.dueMillis() != suspect.found().dueMillis()
+                || now.failures() < suspect.found().failures()
+                || (now.equals(suspect.found()) && Math.abs(nowMillis - turnMillis) >= PATIENCE_MILLIS);
+    }
+
+    /** The most failures come first, so the write of a trial leaves the order as it is. */
+    private ArrayDeque<Suspect> find() {
+        TreeSet<Suspect> found = new TreeSet<>(
+                Comparator.comparingInt((Suspect each) -> -each.found().failures())
+                        .thenComparing(Suspect::key));
+        KeyRange rest = KeyRange.prefix(Bytes.of(EntityKeys.ROOT));
+        for (KeyValue first = keys.first(rest); first != null; first = keys.first(rest)) {
+            Bytes prefix = EntityKeys.prefixOf(first.key());
+            keys.scan(KeyRange.prefix(EntityKeys.of(prefix).pending()), entry -> {
+                if (Pending.Progress.failuresOf(entry.value()) >= Item.TRIED_ALONE) {
+                    found.add(new Suspect(
+                            entry.key(), Pending.decode(entry.value()).progress()));
+                }
+                if (found.size() > MOST) {
+                    found.pollLast();
+                }
+                return true;
+            });
+            rest = new KeyRange(Objects.requireNonNull(KeyRange.prefix(prefix).to()), rest.to());
+        }
+        return new ArrayDeque<>(found);
+    }
+}
