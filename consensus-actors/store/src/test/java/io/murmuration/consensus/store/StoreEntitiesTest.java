@@ -1,5 +1,7 @@
 package io.murmuration.consensus.store;
 
+import static io.murmuration.consensus.durable.EntityQuery.Caution.TRY;
+import static io.murmuration.consensus.durable.EntityQuery.Caution.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.Acquire;
@@ -12,6 +14,7 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.EntityCodec;
 import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.consensus.durable.EntityQuery;
+import io.murmuration.consensus.durable.EntityQuery.Caution;
 import io.murmuration.consensus.durable.Item;
 import io.murmuration.consensus.durable.Payload;
 import io.murmuration.consensus.durable.Pending;
@@ -231,5 +234,45 @@ class StoreEntitiesTest {
         apply(0, new Step(from, guard, 0, new Step.Settlement(item.name(), item.revision(), null, null), change));
 
         assertThat(List.of(pending("left"), pending("full"))).containsExactly(0L, 2L);
+    }
+
+    private Caution inCrashLoop(Target entity, long nowMillis) {
+        EntityQuery.Due due = new EntityQuery.Due(entity, nowMillis, -1, true);
+        return EntityCodec.decodeBatch(store.query(ByteBuffer.wrap(EntityCodec.encode(due))))
+                .caution();
+    }
+
+    /** Stores the failures of the first message of an entity, or with 0 its end. */
+    private void settle(Compare guard, Target entity, int failures) {
+        Item item = read(new EntityQuery.Due(entity, 1)).get(0);
+        Pending.Progress next = failures == 0 ? null : new Pending.Progress(0, 0, failures);
+        Step.Settlement settlement = new Step.Settlement(item.name(), item.revision(), next, null);
+        apply(0, new Step(entity, guard, Step.ANY, settlement, Step.Change.NONE));
+    }
+
+    @Test
+    void inACrashLoopTheLastTriesOfAllTypesTakeTurns() {
+        Compare guard = leads();
+        Target ann = new Target("left", 1, 0, "ann");
+        Target bob = new Target("right", 1, 0, "bob");
+        Target eve = new Target("left", 1, 0, "eve");
+        List<Target> all = List.of(ann, bob, eve);
+        all.forEach(each -> apply(0, new EntityCommand.Send(each, "", MESSAGE, 0)));
+        settle(guard, ann, 3);
+        settle(guard, bob, 4);
+        settle(guard, eve, 2);
+        assertThat(all).map(each -> inCrashLoop(each, 0)).containsExactly(WAIT, TRY, WAIT);
+
+        settle(guard, bob, 5);
+        assertThat(inCrashLoop(ann, 100_000))
+                .as("a turn that has begun has no end")
+                .isEqualTo(WAIT);
+        settle(guard, bob, 0);
+        assertThat(all).map(each -> inCrashLoop(each, 100_000)).containsExactly(TRY, WAIT, WAIT);
+
+        assertThat(inCrashLoop(eve, 129_999)).isEqualTo(WAIT);
+        assertThat(inCrashLoop(eve, 130_000)).as("nobody runs ann").isEqualTo(TRY);
+        apply(MINUTE, new EntityCommand.Send(bob, "", MESSAGE, 0));
+        assertThat(inCrashLoop(eve, 130_000)).isEqualTo(Caution.NONE);
     }
 }
