@@ -398,15 +398,19 @@ public record CoordinationSettings(
      * The place whose record says which cluster of transient nodes is current.
      *
      * @param url a folder, a JDBC URL, {@code datasource} or a bucket; empty for {@code backup.dir}
+     * @param schema of the tables of a {@code datasource}; empty for that of the pool
      * @param lease for which the cluster serves after its leader has renewed the record; 0 for none
      * @param waitForVoters for which a recovery that may lose writes waits for the missing voters
      */
-    public record Arbiter(String url, Duration lease, Duration waitForVoters) {
+    public record Arbiter(String url, String schema, Duration lease, Duration waitForVoters) {
 
         /** Only {@code backup.dir}, without a lease. */
-        public static final Arbiter NONE = new Arbiter("", Duration.ZERO, Duration.ofMinutes(2));
+        public static final Arbiter NONE = new Arbiter("", "", Duration.ZERO, Duration.ofMinutes(2));
 
         public Arbiter {
+            require(
+                    schema.isEmpty() || url.equals(Arbiters.DATA_SOURCE),
+                    "arbiter.schema is only for arbiter.url = datasource: remove it, as a JDBC URL names its own");
             require(
                     lease.isZero() || (lease.toSeconds() >= 6 && lease.toDays() < 1),
                     "arbiter.lease must be 0, or at least 6 s and less than 1 d, not " + lease);
@@ -418,7 +422,8 @@ public record CoordinationSettings(
         /** Shows no password. */
         @Override
         public String toString() {
-            return "Arbiter[url=" + Arbiters.shown(url) + ", lease=" + lease + ", waitForVoters=" + waitForVoters + "]";
+            return "Arbiter[url=" + Arbiters.shown(url) + ", schema=" + schema + ", lease=" + lease + ", waitForVoters="
+                    + waitForVoters + "]";
         }
     }
 
@@ -642,13 +647,10 @@ public record CoordinationSettings(
 
     private static Arbiter arbiter(SettingsReader read) {
         String url = read.text("arbiter.url");
-        // The module of that arbiter reads the schema itself.
-        require(
-                read.text("arbiter.schema").isEmpty() || url.equals(Arbiters.DATA_SOURCE),
-                "arbiter.schema is only for arbiter.url = datasource: remove it, as a JDBC URL names its own schema");
         Duration usual = Duration.ofSeconds(url.isEmpty() ? 0 : 30);
         return new Arbiter(
                 url,
+                read.text("arbiter.schema"),
                 read.text("arbiter.lease").isEmpty() ? usual : read.duration("arbiter.lease"),
                 read.duration("arbiter.wait-for-voters"));
     }

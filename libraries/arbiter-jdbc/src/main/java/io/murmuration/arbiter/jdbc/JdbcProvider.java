@@ -2,7 +2,6 @@ package io.murmuration.arbiter.jdbc;
 
 import akka.actor.typed.ActorSystem;
 import akka.annotation.InternalApi;
-import com.typesafe.config.Config;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.ArbiterProvider;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
@@ -35,16 +34,14 @@ public final class JdbcProvider implements ArbiterProvider {
     }
 
     @Override
-    public Arbiter open(String url, ActorSystem<?> system) {
+    public Arbiter open(String url, String schema, ActorSystem<?> system) {
         if (!url.equals(Arbiters.DATA_SOURCE)) {
             return open(url);
         }
-        Config config = system.settings().config();
-        Schema schema = new Schema(
-                config.hasPath(Schema.SETTING) ? config.getString(Schema.SETTING) : "",
-                () -> ArbiterDataSource.settingsOfPool(system));
-        return new JdbcArbiter(
-                new Database(url, Connector.atDataSource(() -> ArbiterDataSource.connect(system)), schema));
+        return new JdbcArbiter(new Database(
+                url,
+                Connector.atDataSource(() -> ArbiterDataSource.connect(system)),
+                new Schema(schema, () -> ArbiterDataSource.settingsOfPool(system))));
     }
 
     static Arbiter open(String url) {

@@ -16,7 +16,7 @@ public final class S3Provider implements ArbiterProvider {
     }
 
     @Override
-    public Arbiter open(String url, ActorSystem<?> system) {
+    public Arbiter open(String url, String schema, ActorSystem<?> system) {
         return new S3Arbiter(Bucket.parse(url), null);
     }
 

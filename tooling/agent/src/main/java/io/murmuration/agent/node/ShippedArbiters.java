@@ -30,8 +30,8 @@ public final class ShippedArbiters implements ArbiterProvider {
     }
 
     @Override
-    public Arbiter open(String url, ActorSystem<?> system) {
-        return providerOf(url).orElseThrow().open(url, system);
+    public Arbiter open(String url, String schema, ActorSystem<?> system) {
+        return providerOf(url).orElseThrow().open(url, schema, system);
     }
 
     private static Optional<ArbiterProvider> providerOf(String url) {

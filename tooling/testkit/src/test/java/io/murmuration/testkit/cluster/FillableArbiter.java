@@ -51,7 +51,7 @@ public final class FillableArbiter implements ArbiterProvider {
     }
 
     @Override
-    public Arbiter open(String url, ActorSystem<?> system) {
+    public Arbiter open(String url, String schema, ActorSystem<?> system) {
         Path folder = Path.of(url.substring(SCHEME.length()));
         FolderArbiter real = new FolderArbiter(folder);
         return (Arbiter) Proxy.newProxyInstance(

@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.murmuration.arbiter.jdbc.ArbiterDataSource;
 import io.murmuration.consensus.Backup;
@@ -36,7 +33,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
@@ -337,8 +333,8 @@ abstract class SqlContract extends ServerContract {
     }
 
     /** Has a data source of an unknown kind lend connections in this schema from now on. */
-    private void lendIn(ActorSystem<?> node, @Nullable String schema) {
-        ArbiterDataSource.set(node, new HikariDataSource() {
+    private void lendIn(@Nullable String schema) {
+        ArbiterDataSource.set(system, new HikariDataSource() {
             @Override
             public Connection getConnection() throws SQLException {
                 Connection connection = DriverManager.getConnection(url(relay.port(), "test"));
@@ -352,15 +348,9 @@ abstract class SqlContract extends ServerContract {
 
     /** Does a call at a node whose setting names this schema, and whose pool leads elsewhere. */
     void withSetting(String schema, ThrowingConsumer<Arbiter> call) {
-        ActorSystem<Void> node = ActorSystem.create(
-                Behaviors.empty(),
-                "named",
-                ConfigFactory.parseMap(Map.of("akka.actor.provider", "local", SETTING, schema)));
-        try (Arbiter named = Arbiters.open("datasource", node)) {
-            lendIn(node, null);
+        try (Arbiter named = Arbiters.open("datasource", schema, system)) {
+            lendIn(null);
             call.accept(named);
-        } finally {
-            node.terminate();
         }
     }
 
@@ -384,11 +374,11 @@ abstract class SqlContract extends ServerContract {
     void aNodeStaysInItsSchemaWhereverItsLaterConnectionsAre() throws Exception {
         String other = createSchema("other_" + database);
         Arbiter pooled = closedLater(Arbiters.open("datasource", system));
-        lendIn(system, null);
+        lendIn(null);
         String version = pooled.swap("stays.record", null, bytes("a")).orElseThrow();
         pooled.list("stays.");
 
-        lendIn(system, "other_" + database);
+        lendIn("other_" + database);
         relay.cut();
         relay.heal();
         pooled.hurry();
@@ -406,7 +396,7 @@ abstract class SqlContract extends ServerContract {
         withSetting(other, named -> named.swap("one.test", null, bytes("a")));
         arbiter.read("r");
         Arbiter next = closedLater(Arbiters.open("datasource", system));
-        lendIn(system, null);
+        lendIn(null);
 
         assertThatIOException().isThrownBy(() -> next.read("one.record")).withMessageContainingAll(other, SETTING);
         assertThat(next.swap("another.record", null, bytes("a"))).isPresent();
@@ -418,7 +408,7 @@ abstract class SqlContract extends ServerContract {
         String tenant = "tenant_" + database;
         createSchema(tenant);
         withSetting(tenant, named -> named.read("r"));
-        lendIn(system, tenant);
+        lendIn(tenant);
 
         assertThat(closedLater(Arbiters.open("datasource", system)).read("shop.record"))
                 .isPresent();
@@ -429,15 +419,15 @@ abstract class SqlContract extends ServerContract {
         String other = "other_" + database;
         createSchema(other);
         Arbiter first = closedLater(Arbiters.open("datasource", system));
-        lendIn(system, other);
+        lendIn(other);
         assertThatIOException().isThrownBy(() -> first.read("two.record")).withMessageContainingAll(other, SETTING);
 
-        lendIn(system, null);
+        lendIn(null);
         assertThat(first.swap("two.record", null, bytes("a"))).isPresent();
         assertThat(textOf("two.record")).isEqualTo("a");
 
         withSetting(other, named -> named.swap("two.record", null, bytes("b")));
-        lendIn(system, other);
+        lendIn(other);
         Arbiter next = closedLater(Arbiters.open("datasource", system));
         assertThatIOException().isThrownBy(() -> next.read("two.record")).withMessageContainingAll(other, SETTING);
     }

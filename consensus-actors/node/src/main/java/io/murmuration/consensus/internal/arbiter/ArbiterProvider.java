@@ -11,7 +11,8 @@ public interface ArbiterProvider {
     /**
      * Creates the arbiter, and contacts nothing.
      *
+     * @param schema of a data source; else empty
      * @throws IllegalArgumentException if the URL is invalid; the message shows no password
      */
-    Arbiter open(String url, ActorSystem<?> system);
+    Arbiter open(String url, String schema, ActorSystem<?> system);
 }

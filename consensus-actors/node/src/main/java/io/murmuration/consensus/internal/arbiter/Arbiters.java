@@ -48,13 +48,18 @@ public final class Arbiters {
      * @throws IllegalArgumentException if the URL is invalid, or its module is missing
      */
     public static Arbiter open(String url, ActorSystem<?> system) {
+        return open(url, "", system);
+    }
+
+    /** @param schema of a data source; empty for that of its pool */
+    public static Arbiter open(String url, String schema, ActorSystem<?> system) {
         if (isPath(url)) {
             return new FolderArbiter(Path.of(url));
         }
         for (ArbiterProvider provider :
                 ServiceLoader.load(ArbiterProvider.class, system.dynamicAccess().classLoader())) {
             if (provider.accepts(url)) {
-                return provider.open(url, system);
+                return provider.open(url, schema, system);
             }
         }
         boolean sql = url.startsWith("jdbc:") || url.equals(DATA_SOURCE);

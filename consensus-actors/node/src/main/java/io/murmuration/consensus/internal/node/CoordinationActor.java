@@ -269,7 +269,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             directory = own;
             own.usedBy(membership.settings().name());
             if (arbiter == null && !settings.arbiterUrl().isEmpty()) {
-                arbiter = Arbiters.open(settings.arbiterUrl(), getContext().getSystem());
+                arbiter = Arbiters.open(
+                        settings.arbiterUrl(),
+                        settings.arbiter().schema(),
+                        getContext().getSystem());
             }
             Transport open = environment.listening(
                     getContext().getExecutionContext(),

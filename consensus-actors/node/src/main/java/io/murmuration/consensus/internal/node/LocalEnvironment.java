@@ -108,7 +108,8 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
      */
     private List<Path> leftBehind(Path folder, String cluster, String own) {
         int place;
-        try (Arbiter arbiter = Arbiters.open(settings.arbiterUrl(), system)) {
+        try (Arbiter arbiter =
+                Arbiters.open(settings.arbiterUrl(), settings.arbiter().schema(), system)) {
             place = arbiter.toString().hashCode();
         }
         Pattern nameless = Pattern.compile(Pattern.quote(cluster) + ".*\\+\\d+");
