@@ -94,7 +94,7 @@ class CourierTest implements Courier.Effects {
 
     @Test
     void aTickThatMayHaveCausedTwoRollbacksIsNotLeftOut() {
-        rollbacks = new Rollbacks(2_000, 6_000);
+        rollbacks = new Rollbacks(2_000, 4_000, 6_000);
         inherit(3, Pending.Progress.at(5), MissedTicks.SKIP);
 
         assertThat(written).containsExactly("1 failures", "delivered");

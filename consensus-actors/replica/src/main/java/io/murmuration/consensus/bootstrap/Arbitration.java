@@ -37,6 +37,8 @@ public final class Arbitration implements Permit {
         /** Answered by {@link #swapped} or {@link #failed}. */
         void swap(@Nullable String version, byte[] record);
 
+        long wallMicros();
+
         /** Writes something else to the arbiter; answered by {@link #tested} or {@link #failed}. */
         void test();
 
@@ -583,7 +585,7 @@ public final class Arbitration implements Permit {
             next.backup = backup == null ? next.backup : backup;
             next.isWhole = next.state == State.FORMING && loss.isEmpty();
             if (next.state == State.FORMING && !next.isWhole) {
-                next.rollbacks = next.rollbacks.and(wallMicros);
+                next.rollbacks = next.rollbacks.and(next.aliveMicros, wallMicros);
             }
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
             notBuilt = "";
@@ -791,7 +793,9 @@ public final class Arbitration implements Permit {
         long interval = Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
         boolean isUrgent = own.isUrgent(record, store) || unrecorded != null;
         if (isUrgent || own.isDue(interval - interval / 8, now)) {
-            calls.swap(own.next(record, store, seen.fleet(), unrecorded, now), now);
+            ClusterRecord next = own.next(record, store, seen.fleet(), unrecorded, now);
+            next.aliveMicros = effects.wallMicros();
+            calls.swap(next, now);
         }
     }
 

@@ -55,6 +55,9 @@ public final class ClusterRecord {
     /** When the cluster was claimed, by the wall clock of its claimant; 0 if it never was. */
     long beganMicros;
 
+    /** When a leader of any generation has last renewed it, by its wall clock; 0 for never. */
+    long aliveMicros;
+
     /** Of the leader that has written it last. A deposed leader changes nothing. */
     long term;
 
@@ -102,6 +105,7 @@ public final class ClusterRecord {
         if (former != null) {
             next.quiet = former.quiet;
             next.backup = former.backup;
+            next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
             next.formers.add(former.cluster);
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
@@ -248,8 +252,12 @@ public final class ClusterRecord {
         }
         lines.add("whole " + isWhole);
         lines.add("loss " + loss.replace('\n', ' ').replace('\r', ' '));
+        if (aliveMicros != 0) {
+            lines.add("alive " + aliveMicros);
+        }
         if (!rollbacks.equals(Rollbacks.NONE)) {
-            lines.add("rollbacks " + rollbacks.formerMicros() + " " + rollbacks.lastMicros());
+            lines.add("rolled-back " + rollbacks.formerMicros() + " " + rollbacks.aliveMicros() + " "
+                    + rollbacks.lastMicros());
         }
         formers.forEach(each -> lines.add("former " + Long.toHexString(each)));
         voters.forEach(each -> lines.add("voter " + each));
@@ -304,7 +312,8 @@ public final class ClusterRecord {
             case "backup" -> backup = new Saved(words[1], id(words[2]), number(words[3]), number(words[4]));
             case "whole" -> isWhole = Boolean.parseBoolean(words[1]);
             case "loss" -> loss = line.substring(words[0].length()).strip();
-            case "rollbacks" -> rollbacks = new Rollbacks(number(words[1]), number(words[2]));
+            case "alive" -> aliveMicros = number(words[1]);
+            case "rolled-back" -> rollbacks = new Rollbacks(number(words[1]), number(words[2]), number(words[3]));
             case "former" -> formers.add(id(words[1]));
             case "voter" -> voters.add(Address.parse(words[1]));
             case "survivor" -> survivors.put(words[1], new Survivor(id(words[2]), number(words[3])));

@@ -38,6 +38,9 @@ public interface ArbiterCalls {
     /** Returns where the arbiter is, without any password. */
     String place();
 
+    /** Returns the time of the wall clock, for the record. */
+    long wallMicros();
+
     /**
      * Reads the record.
      *

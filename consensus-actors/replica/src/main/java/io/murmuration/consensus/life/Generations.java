@@ -269,6 +269,11 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     @Override
+    public long wallMicros() {
+        return arbiter.wallMicros();
+    }
+
+    @Override
     public void swapped(@Nullable String version) {
         pass((own, now) -> {
             isRaising = false;

@@ -77,41 +77,45 @@ class RecordCallsTest {
     }
 
     @Test
-    void aSecondRollbackWithinAnHourIsACrashLoopForTenMinutes() {
+    void aCrashWithinAnHourAfterARollbackIsALoopForTenMinutesAfterTheNextStart() {
         long minute = 60_000_000;
         ClusterRecord first = record();
-        first.rollbacks = first.rollbacks.and(minute);
+        first.rollbacks = Rollbacks.NONE.and(1, minute);
+        first.aliveMicros = 60 * minute;
         ClusterRecord soon = ClusterRecord.after(first.copy(), 2, 0);
-        soon.rollbacks = soon.rollbacks.and(60 * minute);
-        ClusterRecord late = ClusterRecord.after(first.copy(), 2, 0);
-        late.rollbacks = late.rollbacks.and(61 * minute);
+        soon.rollbacks = soon.rollbacks.and(soon.aliveMicros, 500 * minute);
 
         assertThat(first.rollbacks().areLoop(minute)).isFalse();
-        assertThat(soon.copy().rollbacks().areLoop(69 * minute)).isTrue();
-        assertThat(soon.rollbacks().areLoop(70 * minute)).isFalse();
-        assertThat(late.rollbacks().areLoop(61 * minute)).isFalse();
+        assertThat(soon.copy().rollbacks()).isEqualTo(new Rollbacks(minute, 60 * minute, 500 * minute));
+        assertThat(soon.rollbacks().areLoop(509 * minute)).isTrue();
+        assertThat(soon.rollbacks().areLoop(510 * minute)).isFalse();
+        assertThat(first.rollbacks().and(61 * minute, 62 * minute).areLoop(62 * minute))
+                .isFalse();
     }
 
     @Test
-    void aTickMayBeTheCauseIfEachOfTwoRollbacksFollowsOneClosely() {
+    void aTickMayBeTheCauseIfTheSecondCrashWithinItsPeriodFollowsItClosely() {
         long minute = 60_000;
         long day = 1_440 * minute;
-        long last = 2 * day + minute;
-        Rollbacks daily = new Rollbacks((day + minute) * 1_000, last * 1_000);
+        long alive = 2 * day - 4_000;
+        long now = 2 * day + 300 * minute;
+        Rollbacks daily = new Rollbacks((day + 300 * minute) * 1_000, alive * 1_000, now * 1_000);
 
-        assertThat(daily.mayComeFrom(2 * day, day, last)).isTrue();
-        assertThat(daily.mayComeFrom(day, day, last)).as("from an older backup").isTrue();
-        assertThat(daily.mayComeFrom(last + 1, day, last + 2)).as("later").isFalse();
-        assertThat(daily.mayComeFrom(last - 60 * minute, day, last))
+        assertThat(daily.mayComeFrom(2 * day, day, now)).isTrue();
+        assertThat(daily.mayComeFrom(day, day, now)).as("from an older backup").isTrue();
+        assertThat(daily.mayComeFrom(2 * day + minute, day, now))
+                .as("while none ran")
+                .isFalse();
+        assertThat(daily.mayComeFrom(alive - 60 * minute, day, now))
                 .as("long before")
                 .isFalse();
-        assertThat(daily.mayComeFrom(2 * day, day / 2, last))
+        assertThat(daily.mayComeFrom(2 * day, day / 2, now))
                 .as("one has passed")
                 .isFalse();
-        assertThat(daily.mayComeFrom(2 * day, day, last + 10 * minute))
+        assertThat(daily.mayComeFrom(2 * day, day, now + 10 * minute))
                 .as("too late")
                 .isFalse();
-        assertThat(Rollbacks.NONE.and(last * 1_000).mayComeFrom(2 * day, 3 * day, last))
+        assertThat(Rollbacks.NONE.and(alive * 1_000, now * 1_000).mayComeFrom(2 * day, 3 * day, now))
                 .isFalse();
     }
 

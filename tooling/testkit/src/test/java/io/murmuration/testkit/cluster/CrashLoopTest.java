@@ -59,6 +59,8 @@ class CrashLoopTest {
     /** Whether carl has a type and an instance of his own, with which the others crash. */
     private boolean isSplit;
 
+    private Duration downtime = Duration.ZERO;
+
     private Platform platform() {
         return new Platform(
                 "transient = on\nexpect = 1\nbackup { every = 1h, keep = 2 }\narbiter.url = \"" + folder + "\"");
@@ -151,6 +153,7 @@ class CrashLoopTest {
             crashes += doomed.size();
             platform.crash(isSplit && !doomed.isEmpty() ? platform.running : doomed);
             doomed.clear();
+            platform.pass(platform.running.isEmpty() ? downtime : Duration.ZERO);
         }
         return crashes;
     }
@@ -207,7 +210,7 @@ class CrashLoopTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {20, 780, 4_500})
+    @ValueSource(ints = {20, 780})
     void aFatalReminderThatSkipsMissedTicksIsSetAside(int seconds) {
         try (Platform platform = platform()) {
             platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL, seconds)));
@@ -215,6 +218,25 @@ class CrashLoopTest {
             platform.stop(platform.running);
 
             assertThat(outlast(platform, 1, 12 + seconds / 10)).isBetween(5, 12);
+
+            assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNextInstanceMayStartHoursLater(boolean isTick) {
+        try (Platform platform = platform()) {
+            downtime = Duration.ofHours(2);
+            if (isTick) {
+                platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL, 20)));
+                platform.pass(DUE.dividedBy(2));
+                platform.stop(platform.running);
+            } else {
+                store(platform, false, List.of(FATAL));
+            }
+
+            assertThat(outlast(platform, 1)).isBetween(5, 12);
 
             assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
         }

@@ -50,6 +50,11 @@ final class ArbiterLink implements ArbiterCalls {
         arbiter = world.arbiter;
     }
 
+    @Override
+    public long wallMicros() {
+        return world.wallMicros();
+    }
+
     private void call(Call call, Consumer<String> failed) {
         SplittableRandom random = node.random;
         int luck = world.troubles.isArbiterShaky() ? random.nextInt(6) : -1;

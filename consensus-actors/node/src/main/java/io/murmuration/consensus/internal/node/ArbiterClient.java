@@ -218,8 +218,13 @@ final class ArbiterClient implements ArbiterCalls {
         watch.publish(status, rollbacks(), isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);
     }
 
+    @Override
+    public long wallMicros() {
+        return wallMicros.getAsLong();
+    }
+
     private boolean isInCrashLoop() {
-        return rollbacks().areLoop(wallMicros.getAsLong());
+        return rollbacks().areLoop(wallMicros());
     }
 
     private Rollbacks rollbacks() {
