@@ -58,14 +58,10 @@ public final class ArbiterDataSource {
                     false,
                     system.dynamicAccess().classLoader());
             Object pool = source.unwrap(hikari);
-            String initSql = text(pool, hikari.getMethod("getConnectionInitSql"));
             return new Schema.Pool(
                     text(pool, hikari.getMethod("getSchema")),
                     text(pool, hikari.getMethod("getCatalog")),
-                    initSql,
-                    source.getClass() == hikari
-                            && initSql.isEmpty()
-                            && hikari.getMethod("getDataSource").invoke(pool) == null);
+                    text(pool, hikari.getMethod("getConnectionInitSql")));
         } catch (ReflectiveOperationException | SQLException | RuntimeException anotherPool) {
             return Schema.Pool.UNKNOWN;
         }

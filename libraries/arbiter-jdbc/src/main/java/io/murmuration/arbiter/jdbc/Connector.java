@@ -73,6 +73,9 @@ final class Connector {
     /** Whether a connection waits for a login. Only one may. Guarded by {@link #waiting}. */
     private boolean hasSpare;
 
+    /** Whether the last login has failed, so that another will come. Guarded by {@link #waiting}. */
+    private boolean hasFailed;
+
     /** The logins that are over, and whose requests may still wait. */
     private final Set<Login> late = ConcurrentHashMap.newKeySet();
 
@@ -88,7 +91,7 @@ final class Connector {
     /** The place of the host with which a login begins, usually that of the last one. */
     private volatile int first;
 
-    /** Whether the last connection has come from a pool. */
+    /** Whether the last connection has surely come from a pool. That of MariaDB does not show. */
     private volatile boolean isPool;
 
     private volatile boolean isInAHurry;
@@ -161,8 +164,8 @@ final class Connector {
             }
             // A pool with short limits of its own gives up within the head start.
             boolean isSlow = System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(SILENT_HEAD_START_MILLIS);
-            if (isInAHurry && isPool && isSlow && !login.result.isDone()) {
-                for (int more = REQUESTS_IN_A_HURRY - requests.get(); more > 0; more--) {
+            if (isInAHurry && isDataSource && isSlow && !login.result.isDone()) {
+                for (int more = isPool ? REQUESTS_IN_A_HURRY - requests.get() : 0; more > 0; more--) {
                     var unused = login.request(place);
                 }
                 var unused = start(() -> login.borrow(idle));
@@ -173,6 +176,8 @@ final class Connector {
         } finally {
             synchronized (waiting) {
                 waiting.remove(login);
+                hasFailed = !login.result.isDone() || login.result.isCompletedExceptionally();
+                waiting.notifyAll();
             }
             if (isDataSource) {
                 login.endRequestsLater();
@@ -189,7 +194,7 @@ final class Connector {
 
     /** Ends the use of a connection that works. In a stop, the pool may lend none again in time. */
     void release(Link link) {
-        if (isInAHurry && isPool && !isClosed) {
+        if (isInAHurry && isDataSource && !isClosed) {
             var unused = start(() -> passOn(link));
         } else {
             link.close();
@@ -225,7 +230,7 @@ final class Connector {
                 Optional<Login> next =
                         waiting.stream().filter(each -> !each.result.isDone()).findFirst();
                 long left = end - System.nanoTime();
-                if (next.isPresent() || hasSpare || left <= 0 || isClosed) {
+                if (next.isPresent() || hasSpare || left <= 0 || isClosed || !(hasFailed || isInAHurry)) {
                     return next;
                 }
                 hasSpare = true;
@@ -285,7 +290,7 @@ final class Connector {
                     return;
                 } catch (Database.Unfit e) {
                     boolean isLate = System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(HEAD_START_MILLIS);
-                    if (!isInAHurry || !isPool || isLate || result.isDone()) {
+                    if (!isInAHurry || !isDataSource || isLate || result.isDone()) {
                         throw e;
                     }
                 }

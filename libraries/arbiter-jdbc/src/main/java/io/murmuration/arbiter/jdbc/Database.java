@@ -111,6 +111,10 @@ final class Database {
     private static final String CANCELLED = "57014";
     private static final String KEY_IN_USE = "23505";
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
+
+    /** The states for a missing right, and for a role that has gone. */
+    private static final List<String> NO_RIGHT = List.of("42501", "42000", "22023", "OP000");
+
     private static final List<String> CREATED_BY_ANOTHER = List.of(KEY_IN_USE, "42P07", "42710", "42S01");
     private static final List<String> ROLLED_BACK = List.of("40001", "40P01");
 
@@ -131,6 +135,9 @@ final class Database {
 
     /** Whether that has failed since it has last confirmed a write at a login. */
     private volatile boolean isInDoubt;
+
+    /** The role in which the record could last be used; null for that of each connection. */
+    private volatile @Nullable Role role;
 
     /** Whether a statement has found the table of the records. */
     private volatile boolean hasSeenRecords;
@@ -211,7 +218,8 @@ final class Database {
     /** Runs on a thread of the login, beside the checks of other hosts. */
     private boolean admit(Link link, int seconds) throws SQLException {
         try {
-            link.open(RECORD_SECONDS);
+            link.open(RECORD_SECONDS, connector.isDataSource());
+            link.actAs(role);
             requirePrimary(link.connection);
             if (connector.isDataSource()) {
                 schema.choose(link.connection);
@@ -594,8 +602,17 @@ final class Database {
                         open = connector.logIn(link -> admit(link, seconds), Database.this::takeIdle);
                         connected.add(this);
                     }
-                    return attempt(open.connection, work);
+                    open.actAs(role);
+                    T result = attempt(open.connection, work);
+                    if (seconds == RECORD_SECONDS) {
+                        role = open.role();
+                    }
+                    return result;
                 } catch (SQLException | RuntimeException e) {
+                    boolean isTakenBack = open != null && stateOf(e).equals("null") && open.isClosed();
+                    if (seconds == RECORD_SECONDS && connector.isDataSource() && NO_RIGHT.contains(stateOf(e))) {
+                        role = Role.OF_LOGIN.equals(role) ? null : Role.OF_LOGIN;
+                    }
                     if (open != null && (e instanceof NoPrimary || isSilence(e) || isLost(e))) {
                         isInDoubt = true;
                         open.abort();
@@ -604,7 +621,7 @@ final class Database {
                         throw failure(e);
                     }
                     drop();
-                    if (!wasIdle || !isLost(e)) {
+                    if (!wasIdle || !(isLost(e) || isTakenBack)) {
                         throw failure(e);
                     }
                 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -23,13 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 final class Schema {
 
-    /**
-     * The settings of a pool. Those that are missing or unknown are empty.
-     *
-     * @param isPlain whether it is known that nothing else prepares its connections
-     */
-    record Pool(String schema, String catalog, String initSql, boolean isPlain) {
-        static final Pool UNKNOWN = new Pool("", "", "", false);
+    /** The settings of a pool. Those that are missing or unknown are empty. */
+    record Pool(String schema, String catalog, String initSql) {
+        static final Pool UNKNOWN = new Pool("", "", "");
     }
 
     static final String SETTING = "murmuration.consensus.arbiter.schema";
@@ -75,13 +72,22 @@ final class Schema {
         Dialect dialect = Dialect.of(connection);
         String known = chosen;
         if (!named.isEmpty()) {
-            take(known, quote(connection, named));
+            String own = quote(connection, named);
+            if (known == null && dialect != Dialect.OTHER) {
+                otherWithCluster(connection, own)
+                        .ifPresent(other -> LOG.warn(
+                                "the records of this cluster name in {} are not used, as {} is {}",
+                                other,
+                                SETTING,
+                                own));
+            }
+            take(known, own);
         } else if (dialect != Dialect.OTHER) {
             Pool pool = ofPool.get();
             String set = dialect == Dialect.POSTGRESQL ? pool.schema() : pool.catalog();
             String own = quote(connection, set.isEmpty() ? dialect.schemaOfLogin(connection) : set);
             if (known == null) {
-                requireNoDoubt(connection, pool, own);
+                requireNoDoubt(connection, pool, own, !set.isEmpty());
                 take(null, own);
             } else if (!own.equals(known)
                     && hasCluster(connection, own)
@@ -104,7 +110,7 @@ final class Schema {
         }
     }
 
-    private void requireNoDoubt(Connection connection, Pool pool, String own) throws SQLException {
+    private void requireNoDoubt(Connection connection, Pool pool, String own, boolean isSet) throws SQLException {
         String lent = quote(connection, Dialect.of(connection).schemaOf(connection));
         if (own.isEmpty()) {
             throw refusal("the pool is configured for no schema");
@@ -115,23 +121,27 @@ final class Schema {
         if (SETS_SCHEMA.matcher(pool.initSql()).find()) {
             throw refusal(but + "its connectionInitSql may set another, and it " + lends);
         }
-        boolean isNew = !hasCluster(connection, own);
-        if (isNew) {
+        Optional<String> other = otherWithCluster(connection, own);
+        if (other.isPresent()) {
+            throw refusal(but + other.get() + " has the records of this cluster name");
+        }
+        // Nothing shows whether a tenant has left it there, or a proxy switches each connection.
+        if (!lent.equals(own) && !isSet) {
+            throw refusal(but + lends);
+        }
+    }
+
+    /** Returns another schema with records of this cluster name, if this one has none. */
+    private Optional<String> otherWithCluster(Connection connection, String own) throws SQLException {
+        if (!hasCluster(connection, own)) {
             String sql = "SELECT table_schema FROM information_schema.tables WHERE table_name = 'murmuration_records'";
             for (String name : texts(connection, sql)) {
-                String other = quote(connection, name);
-                if (!other.equals(own) && hasCluster(connection, other)) {
-                    throw refusal(but + other + " has the records of this cluster name");
+                if (hasCluster(connection, quote(connection, name))) {
+                    return Optional.of(quote(connection, name)).filter(other -> !other.equals(own));
                 }
             }
         }
-        // In a plain pool, that is the application's doing. A busy one may lend nothing else.
-        if (!lent.equals(own) && !pool.isPlain()) {
-            if (isNew || hasCluster(connection, lent)) {
-                throw refusal(but + lends);
-            }
-            LOG.warn("{}{}: set {} if the record in {} is another deployment's", but, lends, SETTING, own);
-        }
+        return Optional.empty();
     }
 
     private static Database.Unfit refusal(String doubt) {

@@ -143,8 +143,8 @@ class DatabaseTest {
         assertThat(closed.getCount()).isOne();
 
         lends.release();
-        assertThat(closed.await(1, TimeUnit.MINUTES))
-                .as("the connection that no login needs is closed")
+        assertThat(closed.await(5, TimeUnit.SECONDS))
+                .as("the connection that no login needs is not kept as a spare")
                 .isTrue();
     }
 

@@ -291,6 +291,32 @@ class MariaDbContractTest extends SqlContract {
         }
     }
 
+    @Test
+    void theDefaultRoleCountsWhereATenantHasLeftAnother() throws Exception {
+        create("shop.record", "a");
+        for (String sql : List.of(
+                "CREATE ROLE boss",
+                "CREATE ROLE guest",
+                "CREATE USER clerk@'127.0.0.1'",
+                "GRANT ALL ON " + database + ".* TO boss",
+                "GRANT boss TO clerk@'127.0.0.1'",
+                "GRANT guest TO clerk@'127.0.0.1'",
+                "SET DEFAULT ROLE boss FOR clerk@'127.0.0.1'")) {
+            execute(administration(), sql);
+        }
+        try (HikariDataSource pool = pool(2);
+                Arbiter pooled = Arbiters.open("datasource", database, system)) {
+            pool.setJdbcUrl("jdbc:mariadb://127.0.0.1:" + port + "/?user=clerk&sslMode=disable");
+            pool.setConnectionInitSql("SET ROLE guest");
+
+            assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
+            assertThat(pooled.read("shop.record")).isPresent();
+            pooled.put("f", out -> out.write(7));
+
+            assertThat(contentOf("f")).containsExactly(7);
+        }
+    }
+
     @Override
     void switchSchema(Connection connection, String name) throws SQLException {
         connection.setCatalog(name);

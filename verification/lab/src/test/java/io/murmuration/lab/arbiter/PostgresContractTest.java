@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -147,6 +148,7 @@ class PostgresContractTest extends SqlContract {
 
     private byte[] readAfterALoginIn(String schema, PGSimpleDataSource address, Arbiter pooled) throws IOException {
         address.setCurrentSchema(schema);
+        ArbiterDataSource.set(system, address);
         relay.cut();
         relay.heal();
         return pooled.read("shop.record").orElseThrow().bytes();
@@ -164,13 +166,66 @@ class PostgresContractTest extends SqlContract {
             }
 
             try (Arbiter pooled = Arbiters.open("datasource", system)) {
+                assertThatIOException().isThrownBy(() -> pooled.list("")).withMessageContaining("in \"acme\"");
                 pooled.put("shop.backup", out -> out.write(7));
             }
 
             assertThat(count("public.murmuration_files")).isOne();
-            try (Connection application = pool.getConnection()) {
-                assertThat(application.getSchema()).isEqualTo("acme");
+        }
+    }
+
+    private static String roleOf(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT current_user")) {
+            return row.next() ? row.getString(1) : "";
+        }
+    }
+
+    @Test
+    void aRoleWithoutRightsThatATenantHasLeftIsNotUsedAndStays() throws Exception {
+        create("shop.record", "a");
+        execute(List.of("CREATE ROLE guest"));
+        try (HikariDataSource pool = pool(2)) {
+            pool.setAutoCommit(true);
+            pool.setConnectionInitSql("SET ROLE guest");
+
+            try (Arbiter pooled = Arbiters.open("datasource", "public", system)) {
+                assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
+                assertThat(pooled.read("shop.record")).isPresent();
+                pooled.put("shop.backup", out -> out.write(7));
             }
+
+            assertThat(contentOf("shop.backup")).containsExactly(7);
+            awaitLent(pool, 0);
+            try (Connection one = pool.getConnection();
+                    Connection other = pool.getConnection()) {
+                assertThat(List.of(roleOf(one), roleOf(other))).containsOnly("guest");
+            }
+        }
+    }
+
+    @Test
+    void aRoleThatThePoolSetsOwnsTheTablesWhateverATenantLeavesLater() throws Exception {
+        execute(List.of("CREATE ROLE boss", "CREATE ROLE visitor", "CREATE SCHEMA ours AUTHORIZATION boss"));
+        try (HikariDataSource pool = pool(2);
+                Arbiter pooled = Arbiters.open("datasource", "ours", system)) {
+            pool.setAutoCommit(true);
+            pool.setConnectionInitSql("SET ROLE boss");
+            pooled.swap("shop.record", null, bytes("a"));
+            execute(List.of("SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                    + " WHERE datname = current_database() AND pid <> pg_backend_pid()"));
+            ArbiterDataSource.set(system, new HikariDataSource() {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    return DriverManager.getConnection(url() + "&options=-c%20role%3Dvisitor");
+                }
+            });
+
+            pooled.put("shop.backup", out -> out.write(7));
+
+            assertThat(pooled.read("shop.record")).isPresent();
+            assertThat(count("pg_tables WHERE schemaname = 'ours' AND tableowner = 'boss'"))
+                    .isEqualTo(3);
         }
     }
 

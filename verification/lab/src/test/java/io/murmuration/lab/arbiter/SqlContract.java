@@ -34,6 +34,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ abstract class SqlContract extends ServerContract {
 
     static final String DROP_TABLES = "DROP TABLE murmuration_chunks, murmuration_files, murmuration_records";
 
-    private String database;
+    String database;
 
     /** Returns the name of the driver in a URL. */
     abstract String kind();
@@ -287,7 +288,7 @@ abstract class SqlContract extends ServerContract {
         }
     }
 
-    private static void awaitLent(HikariDataSource pool, int connections) {
+    static void awaitLent(HikariDataSource pool, int connections) {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> pool.getHikariPoolMXBean().getActiveConnections() == connections);
     }
@@ -329,6 +330,31 @@ abstract class SqlContract extends ServerContract {
             assertThat(pooled.swap("r", version, bytes("b"))).isPresent();
             assertThat(pooled.list("")).hasSize(1);
             assertThat(application.isClosed()).isFalse();
+        }
+    }
+
+    @Test
+    void alsoIfThePoolLendsTheConnectionsOfTheDriverAsThatOfMariaDbDoes() throws Exception {
+        Semaphore left = new Semaphore(1);
+        ArbiterDataSource.set(system, new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                try {
+                    left.acquire();
+                } catch (InterruptedException e) {
+                    throw new SQLException(e);
+                }
+                return DriverManager.getConnection(url());
+            }
+        });
+        try (Arbiter pooled = Arbiters.open("datasource", system)) {
+            String version = pooled.swap("r", null, bytes("a")).orElseThrow();
+
+            pooled.hurry();
+            pooled.put("f", out -> out.write(7));
+
+            assertThat(pooled.swap("r", version, bytes("b"))).isPresent();
+            assertThat(contentOf("f")).containsExactly(7);
         }
     }
 
@@ -408,14 +434,16 @@ abstract class SqlContract extends ServerContract {
         String tenant = "tenant_" + database;
         createSchema(tenant);
         withSetting(tenant, named -> named.read("r"));
-        lendIn(tenant);
+        Arbiter pooled = closedLater(Arbiters.open("datasource", system));
 
-        assertThat(closedLater(Arbiters.open("datasource", system)).read("shop.record"))
-                .isPresent();
+        lendIn(tenant);
+        assertThatIOException().isThrownBy(() -> pooled.read("shop.record")).withMessageContainingAll(tenant, SETTING);
+        lendIn(null);
+        assertThat(pooled.read("shop.record")).isPresent();
     }
 
     @Test
-    void aPoolOfAnUnknownKindThatLendsInAnotherSchemaFoundsNothingAndChoosesNoneOfTwoRecords() throws Exception {
+    void aPoolThatLendsInAnotherSchemaFoundsNothingAndChoosesNoneOfTwoRecords() throws Exception {
         String other = "other_" + database;
         createSchema(other);
         Arbiter first = closedLater(Arbiters.open("datasource", system));
@@ -433,7 +461,7 @@ abstract class SqlContract extends ServerContract {
     }
 
     @Test
-    void aFirstStartOnAConnectionThatATenantHasLeftUsesTheSchemaOfTheLoginAndChangesNothing() throws Exception {
+    void theSettingLeavesAConnectionInTheSchemaOfItsTenant() throws Exception {
         String tenant = "tenant_" + database;
         createSchema(tenant);
         try (HikariDataSource pool = pool(1)) {
@@ -443,7 +471,7 @@ abstract class SqlContract extends ServerContract {
                 switchSchema(application.unwrap(Connection.class), tenant);
             }
 
-            try (Arbiter pooled = Arbiters.open("datasource", system)) {
+            try (Arbiter pooled = Arbiters.open("datasource", kind().equals("mariadb") ? database : "public", system)) {
                 pooled.put("shop.backup", out -> out.write(7));
             }
 
