@@ -5,13 +5,11 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +38,7 @@ final class Database {
 
     @FunctionalInterface
     private interface Work<T> {
-        T with(Connection connection) throws SQLException;
+        T with(Link link) throws SQLException;
     }
 
     /** How long the database may be silent about a record. */
@@ -222,7 +220,7 @@ final class Database {
             link.actAs(role);
             requirePrimary(link.connection);
             if (connector.isDataSource()) {
-                schema.choose(link.connection);
+                schema.choose(link);
             }
             String known = primary;
             boolean isOther = known != null && !known.equals(link.server());
@@ -246,7 +244,7 @@ final class Database {
     /** Returns false for a server that confirms no write, and is still better than none. */
     private boolean confirms(Link link, boolean isOther) throws SQLException {
         try {
-            session(RECORD_SECONDS).noteLogin(link.connection);
+            session(RECORD_SECONDS).noteLogin(link);
             return true;
         } catch (SQLException e) {
             // Only a login can free space. A server that is alone takes backups, but one that may
@@ -280,10 +278,10 @@ final class Database {
         }
     }
 
-    private void create(Connection connection) throws SQLException {
-        for (String table : Dialect.of(connection).tables()) {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(schema.qualify(table));
+    private void create(Link link) throws SQLException {
+        for (String table : Dialect.of(link.connection).tables()) {
+            try {
+                link.run(schema.qualify(table), 0, (statement, hasRows) -> true);
             } catch (SQLException e) {
                 if (!CREATED_BY_ANOTHER.contains(stateOf(e))) {
                     throw e;
@@ -380,7 +378,7 @@ final class Database {
         private void check() {
             try {
                 if (!isClosed && turn.tryLock()) {
-                    run(connection -> true, true);
+                    run(link -> true, true);
                 }
             } catch (IOException e) {
                 LOG.debug("no connection is kept for files: reason={}", e.getMessage());
@@ -421,39 +419,34 @@ final class Database {
         }
 
         <T> List<T> query(String sql, Row<T> row, Object... values) throws IOException {
-            return run(connection -> {
-                try (PreparedStatement statement = connection.prepareStatement(schema.qualify(sql));
-                        ResultSet rows = fill(statement, values).executeQuery()) {
-                    List<T> all = new ArrayList<>();
-                    while (rows.next()) {
-                        all.add(row.read(rows));
-                    }
-                    if (isRecordInMariaDb(connection)) {
-                        // A switchover leaves connections open.
-                        requirePrimary(connection);
-                    }
-                    return all;
+            return run(link -> {
+                // The server ends a wait for a lock before the connection is given up.
+                List<T> all = link.query(schema.qualify(sql), seconds - 1, row, values);
+                if (isRecordInMariaDb(link.connection)) {
+                    // A switchover leaves connections open.
+                    requirePrimary(link.connection);
                 }
+                return all;
             });
         }
 
         Dialect dialect() throws IOException {
-            return run(Dialect::of);
+            return run(link -> Dialect.of(link.connection));
         }
 
         /** Returns whether a row has changed. The statement may run twice. */
         boolean update(String sql, Object... values) throws IOException {
-            return run(connection -> confirm(connection, sql, values));
+            return run(link -> confirm(link, sql, values));
         }
 
         /** Returns false if a row has this key, which may be that of a first attempt. */
         boolean insert(String intoAndValues, Object... values) throws IOException {
-            return run(connection -> confirm(connection, Dialect.of(connection).insert(intoAndValues), values));
+            return run(link -> confirm(link, Dialect.of(link.connection).insert(intoAndValues), values));
         }
 
         /** Writes a part of a file, which the update at its end confirms too. */
         boolean stage(String sql, Object... values) throws IOException {
-            return run(connection -> execute(connection, sql, values));
+            return run(link -> execute(link, sql, values));
         }
 
         /**
@@ -481,8 +474,8 @@ final class Database {
                 if (dialect() == Dialect.POSTGRESQL
                         && !query(owns + condition, row -> true, schema.qualify("murmuration_chunks"))
                                 .isEmpty()) {
-                    run(connection -> {
-                        try (Statement statement = connection.createStatement()) {
+                    run(link -> {
+                        try (Statement statement = link.connection.createStatement()) {
                             statement.setQueryTimeout(limitSeconds);
                             return statement.execute(schema.qualify(sql));
                         }
@@ -497,17 +490,15 @@ final class Database {
          * A commit that waits for a standby cannot be undone. If that wait is cancelled, the server
          * reports success, though a failover may lose the write. PostgreSQL adds a warning.
          */
-        private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
-            Dialect dialect = Dialect.of(connection);
+        private boolean execute(Link link, String sql, Object[] values) throws SQLException {
+            Dialect dialect = Dialect.of(link.connection);
             if (dialect == Dialect.MARIADB) {
                 // A read-only server takes the writes of some users, and then cannot follow.
-                requirePrimary(connection);
+                requirePrimary(link.connection);
             }
-            try (PreparedStatement statement = connection.prepareStatement(schema.qualify(dialect.confirmed(sql)))) {
-                long began = System.nanoTime();
-                boolean hasChanged = fill(statement, values).execute()
-                        ? statement.getResultSet().next()
-                        : statement.getUpdateCount() > 0;
+            long began = System.nanoTime();
+            Link.Outcome<Boolean> change = (statement, hasRows) -> {
+                boolean hasChanged = hasRows ? statement.getResultSet().next() : statement.getUpdateCount() > 0;
                 SQLWarning warning = dialect == Dialect.POSTGRESQL ? statement.getWarnings() : null;
                 while (warning != null && !mayBeOfCancelledWait(warning)) {
                     warning = warning.getNextWarning();
@@ -520,6 +511,9 @@ final class Database {
                     throw new NoPrimary(OUT_OF_TIME);
                 }
                 return hasChanged;
+            };
+            try {
+                return link.run(schema.qualify(dialect.confirmed(sql)), seconds - 1, change, values);
             } catch (SQLException e) {
                 if (stateOf(e).equals(KEY_IN_USE)) {
                     return false;
@@ -529,12 +523,13 @@ final class Database {
         }
 
         /** MariaDB gives no warning for a write that its replicas lack. It only counts those. */
-        private boolean confirm(Connection connection, String sql, Object[] values) throws SQLException {
+        private boolean confirm(Link link, String sql, Object[] values) throws SQLException {
+            Connection connection = link.connection;
             if (Dialect.of(connection) != Dialect.MARIADB) {
-                return execute(connection, sql, values);
+                return execute(link, sql, values);
             }
             String before = Dialect.unconfirmedWrites(connection);
-            boolean hasChanged = execute(connection, sql, values);
+            boolean hasChanged = execute(link, sql, values);
             requirePrimary(connection);
             boolean isAlone = Dialect.hasGivenUpOnReplicas(connection);
             if (isAlone && seconds == RECORD_SECONDS) {
@@ -549,29 +544,20 @@ final class Database {
             return seconds == RECORD_SECONDS && Dialect.of(connection) == Dialect.MARIADB;
         }
 
-        private PreparedStatement fill(PreparedStatement statement, Object[] values) throws SQLException {
-            // The server ends a wait for a lock before the connection is given up.
-            statement.setQueryTimeout(seconds - 1);
-            for (int i = 0; i < values.length; i++) {
-                statement.setObject(i + 1, values[i]);
-            }
-            return statement;
-        }
-
         /**
          * Writes a row that has no other use. A write that waits for a replica of MariaDB outlasts
          * its client and its time limit. This one always locks its row, so one waits for each row.
          */
-        private void noteLogin(Connection server) throws SQLException {
-            Optional<String> sql = Dialect.of(server).upsertOfVersion();
+        private void noteLogin(Link server) throws SQLException {
+            Optional<String> sql = Dialect.of(server.connection).upsertOfVersion();
             if (sql.isPresent()) {
                 String version = UUID.randomUUID().toString();
                 String name = "login." + Math.floorMod(version.hashCode(), LOGIN_ROWS);
                 Object[] row = {name, version, new byte[0], version};
-                attempt(server, connection -> confirm(connection, sql.get(), row));
+                attempt(server, link -> confirm(link, sql.get(), row));
                 // A dump that has a row of this name would not load beside it.
                 String delete = "DELETE FROM murmuration_records WHERE name = ?";
-                attempt(server, connection -> execute(connection, delete, new Object[] {name}));
+                attempt(server, link -> execute(link, delete, new Object[] {name}));
             }
         }
 
@@ -603,7 +589,7 @@ final class Database {
                         connected.add(this);
                     }
                     open.actAs(role);
-                    T result = attempt(open.connection, work);
+                    T result = attempt(open, work);
                     if (seconds == RECORD_SECONDS) {
                         role = open.role();
                     }
@@ -628,14 +614,14 @@ final class Database {
             }
         }
 
-        private <T> T attempt(Connection connection, Work<T> work) throws SQLException {
+        private <T> T attempt(Link link, Work<T> work) throws SQLException {
             boolean create = false;
             for (int attempt = 1; ; attempt++) {
                 try {
                     if (create) {
-                        createTables(connection);
+                        createTables(link);
                     }
-                    T result = work.with(connection);
+                    T result = work.with(link);
                     if (seconds == RECORD_SECONDS) {
                         hasSeenRecords = true;
                     }
@@ -663,16 +649,16 @@ final class Database {
          * A database that has lost its tables may be about to get them from a dump, whose rows do
          * not load into tables in use. Only a final backup cannot wait for that.
          */
-        private void createTables(Connection connection) throws SQLException {
+        private void createTables(Link link) throws SQLException {
             if (hasSeenRecords && !connector.isInAHurry()) {
-                requireRecords(connection);
+                requireRecords(link);
             }
-            create(connection);
+            create(link);
         }
 
-        private void requireRecords(Connection connection) throws SQLException {
-            try (Statement statement = connection.createStatement()) {
-                statement.execute(schema.qualify("SELECT 1 FROM murmuration_records WHERE 1 = 0"));
+        private void requireRecords(Link link) throws SQLException {
+            try {
+                link.query(schema.qualify("SELECT 1 FROM murmuration_records WHERE 1 = 0"), 0, row -> true);
             } catch (SQLException e) {
                 throw NO_TABLE.contains(stateOf(e))
                         ? new NoPrimary(

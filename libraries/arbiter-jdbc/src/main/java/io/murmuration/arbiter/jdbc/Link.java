@@ -1,14 +1,25 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A connection that the arbiter has borrowed. One thread uses it at a time. */
 final class Link implements AutoCloseable {
+
+    /** Reads what a statement has returned. */
+    @FunctionalInterface
+    interface Outcome<T> {
+        T of(Statement statement, boolean hasRows) throws SQLException;
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
@@ -52,8 +63,57 @@ final class Link implements AutoCloseable {
     void actAs(@Nullable Role wanted) throws SQLException {
         Role next = wanted == null ? formerRole : wanted;
         if (role != null && next != null && !next.equals(role)) {
-            next.set(connection);
+            if (Dialect.of(connection) == Dialect.MARIADB) {
+                next.set(connection);
+            }
             role = next;
+        }
+    }
+
+    /**
+     * Runs a statement in the present role.
+     *
+     * @param seconds after which the server ends it
+     */
+    <T> T run(String sql, int seconds, Outcome<T> outcome, Object... values) throws SQLException {
+        Role own =
+                role == null || role.equals(formerRole) || Dialect.of(connection) != Dialect.POSTGRESQL ? null : role;
+        try (PreparedStatement statement = connection.prepareStatement(own == null ? sql : own.around(sql))) {
+            statement.setQueryTimeout(seconds);
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            boolean hasRows = statement.execute();
+            for (int i = 0; own != null && i < Role.RESULTS_BEFORE; i++) {
+                hasRows = statement.getMoreResults();
+            }
+            return outcome.of(statement, hasRows);
+        } catch (SQLException e) {
+            if (own != null) {
+                rollBack();
+            }
+            throw e;
+        }
+    }
+
+    <T> List<T> query(String sql, int seconds, Database.Row<T> row, Object... values) throws SQLException {
+        Outcome<List<T>> all = (statement, hasRows) -> {
+            List<T> read = new ArrayList<>();
+            try (ResultSet rows = statement.getResultSet()) {
+                while (rows.next()) {
+                    read.add(row.read(rows));
+                }
+            }
+            return read;
+        };
+        return run(sql, seconds, all, values);
+    }
+
+    private void rollBack() {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("ROLLBACK");
+        } catch (SQLException broken) {
+            abort();
         }
     }
 

@@ -1,7 +1,6 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -16,25 +15,34 @@ import org.jspecify.annotations.Nullable;
 record Role(@Nullable String name) {
 
     static final Role OF_LOGIN = new Role(null);
+    static final Role NONE = new Role("");
+
+    /** So many results come before that of the statement in {@link #around}. */
+    static final int RESULTS_BEFORE = 3;
 
     /** Returns null for a database whose roles are left alone. */
     static @Nullable Role of(Connection connection) throws SQLException {
         if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-            return new Role(text(connection, "SELECT NULLIF(current_setting('role'), 'none')"));
+            return new Role(text(
+                    connection,
+                    "SELECT NULLIF(current_user, usename) FROM pg_stat_activity WHERE pid = pg_backend_pid()"));
         }
         boolean isMariaDb = Dialect.of(connection) == Dialect.MARIADB
                 && connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
         return isMariaDb ? new Role(text(connection, "SELECT CURRENT_ROLE()")) : null;
     }
 
+    /**
+     * Returns a transaction of PostgreSQL that runs a statement in this role. A role of the session
+     * would go to other clients of a proxy such as PgBouncer.
+     */
+    String around(String sql) {
+        String role = name == null ? "DEFAULT" : name.isEmpty() ? "NONE" : '"' + name.replace("\"", "\"\"") + '"';
+        return "BEGIN; SET LOCAL SESSION AUTHORIZATION DEFAULT; SET LOCAL role TO " + role + "; " + sql + "; COMMIT";
+    }
+
+    /** Sets it for a session of MariaDB, which has no role for one transaction. */
     void set(Connection connection) throws SQLException {
-        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-            try (PreparedStatement statement = connection.prepareStatement("SELECT set_config('role', ?, false)")) {
-                statement.setString(1, "".equals(name) ? "none" : name);
-                statement.execute();
-            }
-            return;
-        }
         String role = name != null
                 ? name
                 : text(

@@ -1,10 +1,7 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -68,13 +65,14 @@ final class Schema {
     }
 
     /** Takes the schema at the first login. Later ones follow the record into another schema. */
-    void choose(Connection connection) throws SQLException {
+    void choose(Link link) throws SQLException {
+        Connection connection = link.connection;
         Dialect dialect = Dialect.of(connection);
         String known = chosen;
         if (!named.isEmpty()) {
             String own = quote(connection, named);
             if (known == null && dialect != Dialect.OTHER) {
-                otherWithCluster(connection, own)
+                otherWithCluster(link, own)
                         .ifPresent(other -> LOG.warn(
                                 "the records of this cluster name in {} are not used, as {} is {}",
                                 other,
@@ -87,11 +85,9 @@ final class Schema {
             String set = dialect == Dialect.POSTGRESQL ? pool.schema() : pool.catalog();
             String own = quote(connection, set.isEmpty() ? dialect.schemaOfLogin(connection) : set);
             if (known == null) {
-                requireNoDoubt(connection, pool, own, !set.isEmpty());
+                requireNoDoubt(link, pool, own, !set.isEmpty());
                 take(null, own);
-            } else if (!own.equals(known)
-                    && hasCluster(connection, own)
-                    && !(wasUsed(own) && hasCluster(connection, known))) {
+            } else if (!own.equals(known) && hasCluster(link, own) && !(wasUsed(own) && hasCluster(link, known))) {
                 take(known, own);
             }
         }
@@ -110,7 +106,8 @@ final class Schema {
         }
     }
 
-    private void requireNoDoubt(Connection connection, Pool pool, String own, boolean isSet) throws SQLException {
+    private void requireNoDoubt(Link link, Pool pool, String own, boolean isSet) throws SQLException {
+        Connection connection = link.connection;
         String lent = quote(connection, Dialect.of(connection).schemaOf(connection));
         if (own.isEmpty()) {
             throw refusal("the pool is configured for no schema");
@@ -121,7 +118,7 @@ final class Schema {
         if (SETS_SCHEMA.matcher(pool.initSql()).find()) {
             throw refusal(but + "its connectionInitSql may set another, and it " + lends);
         }
-        Optional<String> other = otherWithCluster(connection, own);
+        Optional<String> other = otherWithCluster(link, own);
         if (other.isPresent()) {
             throw refusal(but + other.get() + " has the records of this cluster name");
         }
@@ -132,12 +129,24 @@ final class Schema {
     }
 
     /** Returns another schema with records of this cluster name, if this one has none. */
-    private Optional<String> otherWithCluster(Connection connection, String own) throws SQLException {
-        if (!hasCluster(connection, own)) {
+    private Optional<String> otherWithCluster(Link link, String own) throws SQLException {
+        Optional<String> other = otherInRole(link, own);
+        Role role = link.role();
+        if (other.isEmpty() && role != null && !role.equals(Role.NONE) && !hasCluster(link, own)) {
+            // The role of a tenant may see no record.
+            link.actAs(Role.OF_LOGIN);
+            other = otherInRole(link, own);
+            link.actAs(role);
+        }
+        return other;
+    }
+
+    private Optional<String> otherInRole(Link link, String own) throws SQLException {
+        if (!hasCluster(link, own)) {
             String sql = "SELECT table_schema FROM information_schema.tables WHERE table_name = 'murmuration_records'";
-            for (String name : texts(connection, sql)) {
-                if (hasCluster(connection, quote(connection, name))) {
-                    return Optional.of(quote(connection, name)).filter(other -> !other.equals(own));
+            for (String name : texts(link, sql)) {
+                if (hasCluster(link, quote(link.connection, name))) {
+                    return Optional.of(quote(link.connection, name)).filter(other -> !other.equals(own));
                 }
             }
         }
@@ -155,10 +164,10 @@ final class Schema {
     }
 
     /** Returns false also if there is no table that this user may read. */
-    private boolean hasCluster(Connection connection, String schema) throws SQLException {
+    private boolean hasCluster(Link link, String schema) throws SQLException {
         try {
             String sql = "SELECT name FROM " + schema + ".murmuration_records WHERE name NOT LIKE 'login.%'";
-            return !schema.isEmpty() && texts(connection, sql).stream().anyMatch(name -> name.startsWith(cluster));
+            return !schema.isEmpty() && texts(link, sql).stream().anyMatch(name -> name.startsWith(cluster));
         } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
                 return false;
@@ -167,14 +176,7 @@ final class Schema {
         }
     }
 
-    private static List<String> texts(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            List<String> all = new ArrayList<>();
-            while (rows.next()) {
-                all.add(rows.getString(1));
-            }
-            return all;
-        }
+    private static List<String> texts(Link link, String sql) throws SQLException {
+        return link.query(sql, 0, row -> row.getString(1));
     }
 }

@@ -25,11 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("process")
@@ -181,26 +184,56 @@ class PostgresContractTest extends SqlContract {
         }
     }
 
-    @Test
-    void aRoleWithoutRightsThatATenantHasLeftIsNotUsedAndStays() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"ROLE, guest", "SESSION AUTHORIZATION, stranger"})
+    void aRoleWithoutRightsThatATenantHasLeftIsNotUsedAndStays(String kind, String guest) throws Exception {
         create("shop.record", "a");
-        execute(List.of("CREATE ROLE guest"));
-        try (HikariDataSource pool = pool(2)) {
-            pool.setAutoCommit(true);
-            pool.setConnectionInitSql("SET ROLE guest");
+        execute(List.of("CREATE ROLE " + guest));
+        List<Connection> lent = new CopyOnWriteArrayList<>();
+        try (HikariDataSource pool = new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = DriverManager.getConnection(url());
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("SET " + kind + " " + guest);
+                }
+                lent.add(connection);
+                return connection;
+            }
+        }) {
+            ArbiterDataSource.set(system, pool);
 
             try (Arbiter pooled = Arbiters.open("datasource", "public", system)) {
                 assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
                 assertThat(pooled.read("shop.record")).isPresent();
                 pooled.put("shop.backup", out -> out.write(7));
+                String version = pooled.read("shop.record").orElseThrow().version();
+                assertThat(pooled.swap("shop.record", null, bytes("b"))).isEmpty();
+                assertThat(pooled.swap("shop.record", version, bytes("b"))).isPresent();
+
+                // A proxy may lend the session to another client between any two statements.
+                for (Connection each : lent) {
+                    assertThat(each.isClosed() ? guest : roleOf(each)).isEqualTo(guest);
+                }
             }
 
             assertThat(contentOf("shop.backup")).containsExactly(7);
-            awaitLent(pool, 0);
-            try (Connection one = pool.getConnection();
-                    Connection other = pool.getConnection()) {
-                assertThat(List.of(roleOf(one), roleOf(other))).containsOnly("guest");
-            }
+        }
+    }
+
+    @Test
+    void aRoleThatMaySeeNoRecordDoesNotHideItFromTheCheckOfTheSchema() throws Exception {
+        create("shop.record", "a");
+        execute(List.of("CREATE ROLE seller", "CREATE SCHEMA sales AUTHORIZATION seller"));
+        try (HikariDataSource pool = pool(2);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pool.setAutoCommit(true);
+            pool.setSchema("sales");
+            pool.setConnectionInitSql("SET ROLE seller");
+
+            assertThatIOException()
+                    .isThrownBy(() -> pooled.read("shop.record"))
+                    .withMessageContaining("\"public\" has the records");
         }
     }
 

@@ -288,7 +288,7 @@ abstract class SqlContract extends ServerContract {
         }
     }
 
-    static void awaitLent(HikariDataSource pool, int connections) {
+    private static void awaitLent(HikariDataSource pool, int connections) {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> pool.getHikariPoolMXBean().getActiveConnections() == connections);
     }

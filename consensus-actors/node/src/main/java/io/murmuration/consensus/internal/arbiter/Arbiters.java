@@ -51,7 +51,7 @@ public final class Arbiters {
         return open(url, "", system);
     }
 
-    /** @param schema of a data source; empty for that of its pool */
+    /** Does the same with the schema of a data source, which is empty for that of its pool. */
     public static Arbiter open(String url, String schema, ActorSystem<?> system) {
         if (isPath(url)) {
             return new FolderArbiter(Path.of(url));
