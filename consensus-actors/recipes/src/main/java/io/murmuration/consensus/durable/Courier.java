@@ -351,7 +351,7 @@ public final class Courier {
     }
 
     private EntityQuery.Due due(Visit visit, int heldDepth, long nowMillis) {
-        return new EntityQuery.Due(targets.apply(visit.id), nowMillis, heldDepth, effects.lastingRevision() != NEVER);
+        return new EntityQuery.Due(targets.apply(visit.id), nowMillis, heldDepth, effects.lastingRevision());
     }
 
     /** Those who wait for room would else come back together, and one would get it each time. */

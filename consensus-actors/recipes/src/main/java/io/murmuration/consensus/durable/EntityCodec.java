@@ -68,7 +68,7 @@ public final class EntityCodec {
                         .write(out.u1(DUE))
                         .i8(due.nowMillis())
                         .i4(due.heldDepth())
-                        .flag(due.isInCrashLoop());
+                        .i8(due.lastingRevision());
             } else if (query instanceof EntityQuery.Agenda agenda) {
                 out.u1(AGENDA)
                         .text(agenda.type())
@@ -139,7 +139,7 @@ public final class EntityCodec {
         int kind = in.u1();
         EntityQuery query = switch (kind) {
             case LOAD -> new EntityQuery.Load(Target.read(in), guard(in), in.i8(), settlement(in));
-            case DUE -> new EntityQuery.Due(Target.read(in), in.i8(), in.i4(), in.flag());
+            case DUE -> new EntityQuery.Due(Target.read(in), in.i8(), in.i4(), in.i8());
             case AGENDA ->
                 new EntityQuery.Agenda(Target.readType(in), in.u2(), Target.readName(in, EntityKeys.ID_BYTES), in.i8());
             case COUNT -> new EntityQuery.Count(Target.readType(in));

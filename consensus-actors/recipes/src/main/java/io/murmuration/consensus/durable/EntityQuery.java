@@ -33,8 +33,9 @@ public sealed interface EntityQuery {
      *
      * @param heldDepth of a message that has to wait, to read only what may pass it: the reminders
      *     and the deeper messages; that visits all before them
+     * @param lastingRevision of the newest backup in a crash loop; else {@link Courier#NEVER}
      */
-    record Due(Target entity, long nowMillis, int heldDepth, boolean isInCrashLoop) implements EntityQuery {
+    record Due(Target entity, long nowMillis, int heldDepth, long lastingRevision) implements EntityQuery {
 
         static final int NONE_HELD = -1;
 
@@ -43,7 +44,7 @@ public sealed interface EntityQuery {
         }
 
         public Due(Target entity, long nowMillis, int heldDepth) {
-            this(entity, nowMillis, heldDepth, false);
+            this(entity, nowMillis, heldDepth, Courier.NEVER);
         }
     }
 

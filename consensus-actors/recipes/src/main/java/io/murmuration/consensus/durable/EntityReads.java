@@ -99,9 +99,7 @@ final class EntityReads {
     }
 
     private EntityQuery.Caution caution(EntityQuery.Due due) {
-        return due.isInCrashLoop()
-                ? table.suspects.cautionFor(due.entity(), due.nowMillis())
-                : EntityQuery.Caution.NONE;
+        return due.lastingRevision() == Courier.NEVER ? EntityQuery.Caution.NONE : table.suspects.cautionFor(due);
     }
 
     private static Item item(Bytes prefix, KeyValue entry) {

@@ -23,20 +23,23 @@ final class Suspects {
     /** By then, a backup of a crash loop has the outcome of a retry. */
     private static final long RETRY_NANOS = 60_000_000_000L;
 
-    /** A turn that has not begun by then is lost: no node may run that entity. */
+    /** A turn ends so long after a backup has its item as it is: no node may run that entity. */
     private static final long PATIENCE_MILLIS = 30_000;
 
     /** So many turns fit into the time for which a crash loop lasts. */
     private static final int MOST = 16;
 
-    private record Suspect(Bytes key, Pending.Progress found) {}
+    private record Suspect(Bytes key, long revision, Pending.Progress found) {}
 
     private final KeyStore keys;
 
     /** Null until a courier asks. */
     private @Nullable ArrayDeque<Suspect> turns;
 
-    private long turnMillis;
+    /** The revision of the first of them that a backup has, and since when that is known. */
+    private long savedRevision;
+
+    private long savedMillis;
 
     /** The log time of the last command. */
     private long appliedNanos = Long.MIN_VALUE;
@@ -55,31 +58,37 @@ final class Suspects {
         }
     }
 
-    Caution cautionFor(Target entity, long nowMillis) {
+    Caution cautionFor(EntityQuery.Due due) {
         if (turns == null) {
             turns = find();
-            turnMillis = nowMillis;
         }
-        while (!turns.isEmpty() && isOver(turns.element(), nowMillis)) {
+        while (!turns.isEmpty() && isOver(turns.element(), due)) {
             turns.remove();
-            turnMillis = nowMillis;
+            savedRevision = 0;
         }
-        if (!turns.isEmpty() && !turns.element().key().startsWith(entity.pending())) {
+        if (!turns.isEmpty() && !turns.element().key().startsWith(due.entity().pending())) {
             return Caution.WAIT;
         }
         return appliedNanos < retriedUntilNanos ? Caution.TRY : Caution.NONE;
     }
 
-    /** An item that has got a new time has been handled, or has failed without a crash. */
-    private boolean isOver(Suspect suspect, long nowMillis) {
+    private boolean isOver(Suspect suspect, EntityQuery.Due due) {
         KeyValue entry = keys.get(suspect.key());
         if (entry == null) {
             return true;
         }
         Pending.Progress now = Pending.decode(entry.value()).progress();
-        return now.dueMillis() != suspect.found().dueMillis()
-                || now.failures() < suspect.found().failures()
-                || (now.equals(suspect.found()) && Math.abs(nowMillis - turnMillis) >= PATIENCE_MILLIS);
+        boolean isOnTrial = now.dueMillis() == suspect.found().dueMillis()
+                && now.failures() > suspect.found().failures();
+        if (entry.modRevision() != suspect.revision() && !isOnTrial) {
+            // It has been handled, has failed without a crash, or has to wait.
+            return true;
+        }
+        if (entry.modRevision() != savedRevision && entry.modRevision() <= due.lastingRevision()) {
+            savedRevision = entry.modRevision();
+            savedMillis = due.nowMillis();
+        }
+        return entry.modRevision() == savedRevision && Math.abs(due.nowMillis() - savedMillis) >= PATIENCE_MILLIS;
     }
 
     /** The most failures come first, so the write of a trial leaves the order as it is. */
@@ -93,7 +102,9 @@ final class Suspects {
             keys.scan(KeyRange.prefix(EntityKeys.of(prefix).pending()), entry -> {
                 if (Pending.Progress.failuresOf(entry.value()) >= Item.TRIED_ALONE) {
                     found.add(new Suspect(
-                            entry.key(), Pending.decode(entry.value()).progress()));
+                            entry.key(),
+                            entry.modRevision(),
+                            Pending.decode(entry.value()).progress()));
                 }
                 if (found.size() > MOST) {
                     found.pollLast();

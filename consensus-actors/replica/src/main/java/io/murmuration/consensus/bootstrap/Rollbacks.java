@@ -11,8 +11,8 @@ public record Rollbacks(long formerMicros, long aliveMicros, long lastMicros) {
 
     public static final Rollbacks NONE = new Rollbacks(0, 0, 0);
 
-    /** A crash within this time after a rollback makes a crash loop. */
-    private static final long LOOP_MILLIS = 3_600_000;
+    /** A tick may take so long to end its process. */
+    private static final long FATAL_MILLIS = 3_600_000;
 
     /** The loop is over when a cluster has lived for so long. */
     private static final long PROBATION_MILLIS = 600_000;
@@ -24,15 +24,12 @@ public record Rollbacks(long formerMicros, long aliveMicros, long lastMicros) {
         return new Rollbacks(lastMicros, aliveMicros, wallMicros);
     }
 
-    /** Returns whether the store keeps losing all its replicas, and so what no backup has. */
+    /**
+     * Returns whether the store may keep losing all its replicas, and so what no backup has. The
+     * time between the crashes does not count, as a reminder can have any period.
+     */
     public boolean areLoop(long wallMicros) {
-        return areLoop(0, wallMicros / 1_000);
-    }
-
-    private boolean areLoop(long periodMillis, long nowMillis) {
-        return formerMicros != 0
-                && (aliveMicros - formerMicros) / 1_000 - LOOP_MILLIS < periodMillis
-                && Math.abs(nowMillis - lastMicros / 1_000) < PROBATION_MILLIS;
+        return formerMicros != 0 && Math.abs(wallMicros - lastMicros) / 1_000 < PROBATION_MILLIS;
     }
 
     /**
@@ -43,8 +40,9 @@ public record Rollbacks(long formerMicros, long aliveMicros, long lastMicros) {
      */
     public boolean mayComeFrom(long tickMillis, long periodMillis, long nowMillis) {
         long endMillis = Math.min(aliveMicros / 1_000 + SILENCE_MILLIS, lastMicros / 1_000);
-        return areLoop(periodMillis, nowMillis)
+        return areLoop(nowMillis * 1_000)
+                && (aliveMicros - formerMicros) / 1_000 - FATAL_MILLIS < periodMillis
                 && tickMillis <= endMillis
-                && (endMillis - tickMillis) % periodMillis < LOOP_MILLIS;
+                && (endMillis - tickMillis) % periodMillis < FATAL_MILLIS;
     }
 }

@@ -77,7 +77,7 @@ class RecordCallsTest {
     }
 
     @Test
-    void aCrashWithinAnHourAfterARollbackIsALoopForTenMinutesAfterTheNextStart() {
+    void aSecondRollbackIsALoopForTenMinutesAfterTheNextStart() {
         long minute = 60_000_000;
         ClusterRecord first = record();
         first.rollbacks = Rollbacks.NONE.and(1, minute);
@@ -89,8 +89,8 @@ class RecordCallsTest {
         assertThat(soon.copy().rollbacks()).isEqualTo(new Rollbacks(minute, 60 * minute, 500 * minute));
         assertThat(soon.rollbacks().areLoop(509 * minute)).isTrue();
         assertThat(soon.rollbacks().areLoop(510 * minute)).isFalse();
-        assertThat(first.rollbacks().and(61 * minute, 62 * minute).areLoop(62 * minute))
-                .isFalse();
+        assertThat(first.rollbacks().and(9_000 * minute, 9_001 * minute).areLoop(9_001 * minute))
+                .isTrue();
     }
 
     @Test

@@ -38,6 +38,7 @@ class StoreEntitiesTest {
     private static final Payload MESSAGE = new Payload(1, "", "", Bytes.of("x".repeat(100)));
 
     private final Store store = Stores.fresh();
+    private long backedUp;
 
     private void apply(long logNanos, EntityCommand command) {
         EntityCodec.decodeResult(store.apply(
@@ -237,7 +238,7 @@ class StoreEntitiesTest {
     }
 
     private Caution inCrashLoop(Target entity, long nowMillis) {
-        EntityQuery.Due due = new EntityQuery.Due(entity, nowMillis, -1, true);
+        EntityQuery.Due due = new EntityQuery.Due(entity, nowMillis, -1, backedUp);
         return EntityCodec.decodeBatch(store.query(ByteBuffer.wrap(EntityCodec.encode(due))))
                 .caution();
     }
@@ -261,12 +262,11 @@ class StoreEntitiesTest {
         settle(guard, ann, 3);
         settle(guard, bob, 4);
         settle(guard, eve, 2);
+        backedUp = store.revision();
         assertThat(all).map(each -> inCrashLoop(each, 0)).containsExactly(WAIT, TRY, WAIT);
 
         settle(guard, bob, 5);
-        assertThat(inCrashLoop(ann, 100_000))
-                .as("a turn that has begun has no end")
-                .isEqualTo(WAIT);
+        assertThat(inCrashLoop(ann, 100_000)).as("a turn waits for its backup").isEqualTo(WAIT);
         settle(guard, bob, 0);
         assertThat(all).map(each -> inCrashLoop(each, 100_000)).containsExactly(TRY, WAIT, WAIT);
 
@@ -274,5 +274,21 @@ class StoreEntitiesTest {
         assertThat(inCrashLoop(eve, 130_000)).as("nobody runs ann").isEqualTo(TRY);
         apply(MINUTE, new EntityCommand.Send(bob, "", MESSAGE, 0));
         assertThat(inCrashLoop(eve, 130_000)).isEqualTo(Caution.NONE);
+    }
+
+    @Test
+    void aTurnWhoseNodeHasGoneEndsSoonAfterABackupHasItsTrial() {
+        Compare guard = leads();
+        Target ann = new Target("left", 1, 0, "ann");
+        Target bob = new Target("right", 1, 0, "bob");
+        apply(0, new EntityCommand.Send(ann, "", MESSAGE, 0));
+        settle(guard, ann, 3);
+        assertThat(inCrashLoop(bob, 0)).isEqualTo(WAIT);
+        settle(guard, ann, 4);
+        backedUp = store.revision();
+
+        assertThat(List.of(100_000, 129_999, 130_000))
+                .map(now -> inCrashLoop(bob, now))
+                .containsExactly(WAIT, WAIT, TRY);
     }
 }

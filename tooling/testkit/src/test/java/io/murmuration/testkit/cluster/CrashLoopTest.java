@@ -224,19 +224,19 @@ class CrashLoopTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theNextInstanceMayStartHoursLater(boolean isTick) {
+    @ValueSource(ints = {0, 20, 4_000})
+    void theNextInstanceMayStartAnHourLater(int secondsOfTick) {
         try (Platform platform = platform()) {
-            downtime = Duration.ofHours(2);
-            if (isTick) {
-                platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL, 20)));
+            downtime = Duration.ofSeconds(3_700);
+            if (secondsOfTick > 0) {
+                platform.await(entities(platform.start(1).get(0)).entity("ann").send(new Repeat(FATAL, secondsOfTick)));
                 platform.pass(DUE.dividedBy(2));
                 platform.stop(platform.running);
             } else {
                 store(platform, false, List.of(FATAL));
             }
 
-            assertThat(outlast(platform, 1)).isBetween(5, 12);
+            assertThat(outlast(platform, 1, 12 + secondsOfTick / 10)).isBetween(5, 12);
 
             assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
         }
