@@ -237,7 +237,10 @@ class BarrierTest {
         coordination.manager().tell(new CountDown(latch, 1, left.ref()));
         assertThat(left.receiveMessage(LONG).getValue()).isEqualTo(2);
         coordination.manager().tell(new AwaitLatch(latch, Duration.ofMillis(50), open.ref()));
-        assertThat(open.receiveMessage(LONG).getError()).hasMessage("latch 'actors' is not open after 50 ms");
+        // On a busy machine, the error is that of the first read, which has only half of that time.
+        assertThat(open.receiveMessage(LONG).getError())
+                .asInstanceOf(InstanceOfAssertFactories.type(CoordinationException.class))
+                .returns(Reason.DEADLINE, CoordinationException::reason);
         coordination.manager().tell(new CountDown(latch, 2, left.ref()));
 
         assertThat(left.receiveMessage(LONG).getValue()).isZero();

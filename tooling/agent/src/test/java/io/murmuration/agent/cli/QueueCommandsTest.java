@@ -386,8 +386,8 @@ class QueueCommandsTest {
         String[] down = {"latch", "down", "ready", "--count", "3"};
         assertThat(output(down)).isEqualTo("2");
         assertThat(output("latch", "left", "ready", "--count", "3")).isEqualTo("2");
-        assertThat(run("latch", "wait", "ready", "--timeout", "100ms")).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("latch 'ready' is not open after 100 ms");
+        assertThat(run("latch", "wait", "ready", "--timeout", "3s")).isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("latch 'ready' is not open after 3000 ms");
         assertThat(output("latch", "down", "ready", "--count", "3", "--by", "2"))
                 .isEqualTo("0");
 
