@@ -9,7 +9,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,8 +88,6 @@ final class Database {
     /** A write holds its row until it is confirmed, so the logins of many nodes use several. */
     private static final int LOGIN_ROWS = 16;
 
-    private static final int MAPS_SECONDS = 2;
-
     /** How long a login that borrows a connection waits for the end of a statement there. */
     private static final long STATEMENT_MILLIS = 200;
 
@@ -124,6 +121,7 @@ final class Database {
     private final Connector connector;
     private final Kept kept = new Kept();
     private final Schema schema;
+    private final Vacuum vacuum;
 
     /** The sessions that have a connection. */
     private final Set<Session> connected = ConcurrentHashMap.newKeySet();
@@ -146,6 +144,7 @@ final class Database {
 
     Database(String url, Connector connector, Schema schema) {
         this.schema = schema;
+        this.vacuum = new Vacuum(schema);
         this.shown = Arbiters.shown(url);
         this.secrets = new Secrets(url);
         this.connector = connector;
@@ -449,38 +448,23 @@ final class Database {
             return run(link -> execute(link, sql, values));
         }
 
-        /**
-         * Has PostgreSQL reuse the space of deleted chunks now, if this user owns them. Otherwise
-         * its autovacuum does that later, as MariaDB's purge does within moments.
-         */
         void vacuum() {
-            vacuum("", "VACUUM murmuration_chunks", seconds - 1);
+            tidy(link -> {
+                vacuum.run(link, seconds - 1);
+                return true;
+            });
         }
 
-        /**
-         * Creates the maps that a vacuum needs and cannot create on a full disk, if they are
-         * missing. It waits for no lock, as it runs within a backup that may be the final one.
-         */
         void prepareVacuum() {
-            vacuum(
-                    " AND 0 IN (pg_relation_size(oid, 'vm'), pg_relation_size(reltoastrelid, 'vm'))",
-                    "VACUUM (SKIP_LOCKED, TRUNCATE false) murmuration_chunks",
-                    MAPS_SECONDS);
+            tidy(link -> {
+                vacuum.prepare(link, connector.isInAHurry());
+                return true;
+            });
         }
 
-        private void vacuum(String condition, String sql, int limitSeconds) {
+        private void tidy(Work<Boolean> work) {
             try {
-                String owns = "SELECT 1 FROM pg_class WHERE oid = ?::text::regclass AND pg_has_role(relowner, 'USAGE')";
-                if (dialect() == Dialect.POSTGRESQL
-                        && !query(owns + condition, row -> true, schema.qualify("murmuration_chunks"))
-                                .isEmpty()) {
-                    run(link -> {
-                        try (Statement statement = link.connection.createStatement()) {
-                            statement.setQueryTimeout(limitSeconds);
-                            return statement.execute(schema.qualify(sql));
-                        }
-                    });
-                }
+                run(work);
             } catch (IOException e) {
                 LOG.warn("the space of deleted backups is not free yet: reason={}", e.getMessage());
             }

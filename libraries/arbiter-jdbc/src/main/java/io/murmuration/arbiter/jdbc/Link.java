@@ -76,8 +76,7 @@ final class Link implements AutoCloseable {
      * @param seconds after which the server ends it
      */
     <T> T run(String sql, int seconds, Outcome<T> outcome, Object... values) throws SQLException {
-        Role own =
-                role == null || role.equals(formerRole) || Dialect.of(connection) != Dialect.POSTGRESQL ? null : role;
+        Role own = roleToTake();
         try (PreparedStatement statement = connection.prepareStatement(own == null ? sql : own.around(sql))) {
             statement.setQueryTimeout(seconds);
             for (int i = 0; i < values.length; i++) {
@@ -90,7 +89,7 @@ final class Link implements AutoCloseable {
             return outcome.of(statement, hasRows);
         } catch (SQLException e) {
             if (own != null) {
-                rollBack();
+                executeOrAbort("ROLLBACK");
             }
             throw e;
         }
@@ -109,9 +108,55 @@ final class Link implements AutoCloseable {
         return run(sql, seconds, all, values);
     }
 
-    private void rollBack() {
+    /** Returns null unless a statement of PostgreSQL needs another role than the session's. */
+    private @Nullable Role roleToTake() throws SQLException {
+        return role == null || role.equals(formerRole) || Dialect.of(connection) != Dialect.POSTGRESQL ? null : role;
+    }
+
+    /** Runs a statement of PostgreSQL that cannot be in a transaction, in the present role. */
+    void runAlone(String sql, int seconds) throws SQLException {
+        Role own = roleToTake();
         try (Statement statement = connection.createStatement()) {
-            statement.execute("ROLLBACK");
+            statement.setQueryTimeout(seconds);
+            if (own == null) {
+                statement.execute(sql);
+                return;
+            }
+            String wayBack = wayBack(statement);
+            try {
+                statement.execute(own.setting("SESSION"));
+                statement.execute(sql);
+            } finally {
+                executeOrAbort(wayBack);
+            }
+        }
+    }
+
+    /** Returns the statements that restore the role of a session which no other client gets. */
+    private String wayBack(Statement statement) throws SQLException {
+        try (ResultSet row = statement.executeQuery("SELECT pg_backend_pid(),"
+                + " format('SET SESSION AUTHORIZATION %I; SET role TO %L', session_user, current_setting('role'))")) {
+            if (row.next() && row.getInt(1) == processOfLogin()) {
+                return row.getString(2);
+            }
+        }
+        throw new SQLException("the connection is in a role that may not vacuum, and a proxy may share it");
+    }
+
+    /** A proxy names a process of its own at the login. Returns 0 if the driver does not tell. */
+    private int processOfLogin() throws SQLException {
+        try {
+            // The application brings the driver.
+            Class<?> type = Class.forName("org.postgresql.PGConnection", false, Link.class.getClassLoader());
+            return (Integer) type.getMethod("getBackendPID").invoke(connection.unwrap(type));
+        } catch (ReflectiveOperationException anotherDriver) {
+            return 0;
+        }
+    }
+
+    private void executeOrAbort(String sql) {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
         } catch (SQLException broken) {
             abort();
         }

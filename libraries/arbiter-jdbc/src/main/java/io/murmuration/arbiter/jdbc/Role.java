@@ -37,8 +37,13 @@ record Role(@Nullable String name) {
      * would go to other clients of a proxy such as PgBouncer.
      */
     String around(String sql) {
+        return "BEGIN; " + setting("LOCAL") + "; " + sql + "; COMMIT";
+    }
+
+    /** Returns the statements of PostgreSQL that take it, for {@code LOCAL} or {@code SESSION}. */
+    String setting(String scope) {
         String role = name == null ? "DEFAULT" : name.isEmpty() ? "NONE" : '"' + name.replace("\"", "\"\"") + '"';
-        return "BEGIN; SET LOCAL SESSION AUTHORIZATION DEFAULT; SET LOCAL role TO " + role + "; " + sql + "; COMMIT";
+        return "SET " + scope + " SESSION AUTHORIZATION DEFAULT; SET " + scope + " role TO " + role;
     }
 
     /** Sets it for a session of MariaDB, which has no role for one transaction. */

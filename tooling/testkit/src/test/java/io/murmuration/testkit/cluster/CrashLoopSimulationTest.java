@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CrashLoopSimulationTest {
 
     private static final List<String> TYPES = List.of("left", "right");
+    private static final List<MissedTicks> RULES = List.of(MissedTicks.values());
     private static final int IDS = 3;
     private static final int CHAINS = 8;
     private static final Duration CALM = Duration.ofMinutes(4);
@@ -114,7 +115,7 @@ class CrashLoopSimulationTest {
                     TYPES.get(random.nextInt(TYPES.size())),
                     random.nextInt(IDS),
                     random.nextBoolean() ? 1 : random.nextInt(2, 45),
-                    MissedTicks.values()[random.nextInt(MissedTicks.values().length)],
+                    RULES.get(random.nextInt(RULES.size())),
                     endsFatally && left == 0));
         }
         return new Chain(steps);

@@ -514,6 +514,35 @@ class PostgresContractTest extends SqlContract {
                 .isOne();
     }
 
+    @Test
+    void theFirstBackupsGiveEachIndexItsMapOfFreePagesAlsoBesideTheRoleOfATenant() throws Exception {
+        create("shop.record", "a");
+        execute(List.of("CREATE ROLE lodger"));
+        try (HikariDataSource pool = pool(2)) {
+            pool.setAutoCommit(true);
+            pool.setConnectionInitSql("SET ROLE lodger");
+            try (Arbiter pooled = Arbiters.open("datasource", "public", system)) {
+                assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
+                pooled.read("shop.record");
+
+                // The transaction of another test may delay that.
+                await().atMost(Duration.ofSeconds(60)).pollInSameThread().until(() -> {
+                    pooled.put("f", out -> out.write(7));
+                    return count(
+                                    "pg_class c JOIN pg_index ON indrelid IN (c.oid, reltoastrelid)"
+                                            + " WHERE relname = 'murmuration_chunks' AND pg_relation_size(indexrelid, 'fsm') > 0")
+                            == 2;
+                });
+            }
+
+            assertThat(count("murmuration_chunks")).isOne();
+            try (Connection one = pool.getConnection();
+                    Connection other = pool.getConnection()) {
+                assertThat(List.of(roleOf(one), roleOf(other))).containsOnly("lodger");
+            }
+        }
+    }
+
     @Override
     int port() {
         return URI.create(server.url().substring("jdbc:".length())).getPort();
