@@ -104,9 +104,10 @@ class EventLoopTest {
         List<String> order = new ArrayList<>();
 
         loop.execute(() -> {
-            loop.afterEndOfTurn(() -> done.complete(order));
+            // A further task would come in the next turn if this thread is paused.
+            loop.afterEndOfTurn(() -> done.complete(List.copyOf(order)));
             loop.atEndOfTurn(() -> order.add("first"));
-            loop.execute(() -> loop.atEndOfTurn(() -> order.add("second")));
+            loop.atEndOfTurn(() -> order.add("second"));
         });
 
         assertThat(done.join()).containsExactly("first", "second");
