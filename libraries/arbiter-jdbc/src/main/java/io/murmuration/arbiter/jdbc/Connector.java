@@ -73,7 +73,7 @@ final class Connector {
     /** Whether a connection waits for a login. Only one may. Guarded by {@link #waiting}. */
     private boolean hasSpare;
 
-    /** Whether the last login has failed, so that another will come. Guarded by {@link #waiting}. */
+    /** Whether the last login has failed, so another will come. Guarded by {@link #waiting}. */
     private boolean hasFailed;
 
     /** The logins that are over, and whose requests may still wait. */

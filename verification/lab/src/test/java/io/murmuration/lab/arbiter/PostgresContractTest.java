@@ -525,13 +525,12 @@ class PostgresContractTest extends SqlContract {
                 assertThatIOException().isThrownBy(() -> pooled.read("shop.record"));
                 pooled.read("shop.record");
 
-                // The transaction of another test may delay that.
+                String maps = "pg_class c JOIN pg_index ON indrelid IN (c.oid, reltoastrelid)"
+                        + " WHERE relname = 'murmuration_chunks' AND pg_relation_size(indexrelid, 'fsm') > 0";
+                // The transaction of another test may delay them.
                 await().atMost(Duration.ofSeconds(60)).pollInSameThread().until(() -> {
                     pooled.put("f", out -> out.write(7));
-                    return count(
-                                    "pg_class c JOIN pg_index ON indrelid IN (c.oid, reltoastrelid)"
-                                            + " WHERE relname = 'murmuration_chunks' AND pg_relation_size(indexrelid, 'fsm') > 0")
-                            == 2;
+                    return count(maps) == 2;
                 });
             }
 
