@@ -56,7 +56,7 @@ public sealed interface EntityQuery {
      */
     record Batch(long revision, List<Item> items, long nextMillis, Caution caution) {}
 
-    /** What a crash loop asks of the items of a batch. */
+    /** Says how a courier treats the items of a batch in a crash loop. */
     enum Caution {
         NONE,
         /** They are on trial, as a crash would take back the success of a retry. */

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica tells the couriers of all nodes in a crash loop. A crash there counts against each
- * trial whose outcome no backup has, at whichever node. So the items in their last tries take turns
- * in one order, and all others wait for them.
+ * Decides which entities must wait in a crash loop. A crash there counts against each trial whose
+ * outcome no backup has, at whichever node. So the items in their last tries take turns in one
+ * order, and all others wait for them.
  *
  * <p>No snapshot has any of this, and no command depends on it. It only delays deliveries.
  */

@@ -271,7 +271,7 @@ class StoreEntitiesTest {
         assertThat(all).map(each -> inCrashLoop(each, 100_000)).containsExactly(TRY, WAIT, WAIT);
 
         assertThat(inCrashLoop(eve, 129_999)).isEqualTo(WAIT);
-        assertThat(inCrashLoop(eve, 130_000)).as("nobody runs ann").isEqualTo(TRY);
+        assertThat(inCrashLoop(eve, 130_000)).as("the turn has expired").isEqualTo(TRY);
         apply(MINUTE, new EntityCommand.Send(bob, "", MESSAGE, 0));
         assertThat(inCrashLoop(eve, 130_000)).isEqualTo(Caution.NONE);
     }
