@@ -72,12 +72,11 @@ final class Schema {
         if (!named.isEmpty()) {
             String own = quote(connection, named);
             if (known == null && dialect != Dialect.OTHER) {
-                otherWithCluster(link, own)
-                        .ifPresent(other -> LOG.warn(
-                                "the records of this cluster name in {} are not used, as {} is {}",
-                                other,
-                                SETTING,
-                                own));
+                Optional<String> other = otherWithCluster(link, own);
+                if (other.isPresent()) {
+                    // The connection is not at fault, and so stays in its pool.
+                    throw new SQLException(SETTING + " is " + own + ", but " + hasRecords(other.get()));
+                }
             }
             take(known, own);
         } else if (dialect != Dialect.OTHER) {
@@ -120,7 +119,7 @@ final class Schema {
         }
         Optional<String> other = otherWithCluster(link, own);
         if (other.isPresent()) {
-            throw refusal(but + other.get() + " has the records of this cluster name");
+            throw new Database.Unfit(but + hasRecords(other.get()));
         }
         // Nothing shows whether a tenant has left it there, or a proxy switches each connection.
         if (!lent.equals(own) && !isSet) {
@@ -151,6 +150,12 @@ final class Schema {
             }
         }
         return Optional.empty();
+    }
+
+    /** Nothing shows whether the tables were left behind, or are those of another deployment. */
+    private static String hasRecords(String other) {
+        return other + " has the records of this cluster name: if they are this cluster's, move its tables or set "
+                + SETTING + " to that schema; otherwise give this cluster its own murmuration.membership.cluster-name";
     }
 
     private static Database.Unfit refusal(String doubt) {

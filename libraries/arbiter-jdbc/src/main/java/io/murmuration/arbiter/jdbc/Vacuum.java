@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.UUID;
 
 /**
- * Has PostgreSQL reuse the space of deleted chunks now, if this user owns them. Otherwise its
+ * Has PostgreSQL reuse the space of deleted chunks now, if this user may vacuum. Otherwise its
  * autovacuum does that later, as MariaDB's purge does within moments.
  */
 final class Vacuum {
@@ -13,8 +13,15 @@ final class Vacuum {
 
     private static final String MAPS = "VACUUM (SKIP_LOCKED, TRUNCATE false) murmuration_chunks";
 
+    /** A vacuum without such a right only warns. Servers before 17 refuse the word MAINTAIN. */
+    private static final String HAS_RIGHT = "SELECT 1 FROM pg_class, pg_database"
+            + " WHERE pg_class.oid = ?::text::regclass AND datname = current_database()"
+            + " AND (pg_has_role(relowner, 'USAGE') OR pg_has_role(datdba, 'USAGE')"
+            + " OR CASE WHEN current_setting('server_version_num')::int >= 170000"
+            + " THEN has_table_privilege(pg_class.oid, 'MAINTAIN') END)";
+
     private static final String LACKS_MAPS =
-            " AND 0 IN (pg_relation_size(oid, 'vm'), pg_relation_size(reltoastrelid, 'vm'))";
+            " AND 0 IN (pg_relation_size(pg_class.oid, 'vm'), pg_relation_size(reltoastrelid, 'vm'))";
 
     private static final String LACKS_INDEX_MAPS = " AND EXISTS (SELECT FROM pg_index"
             + " WHERE indrelid IN (pg_class.oid, reltoastrelid) AND pg_relation_size(indexrelid, 'fsm') = 0)";
@@ -35,7 +42,7 @@ final class Vacuum {
     }
 
     void run(Link link, int seconds) throws SQLException {
-        if (owns(link, "")) {
+        if (mayRun(link, "")) {
             link.runAlone(schema.qualify("VACUUM murmuration_chunks"), seconds);
         }
     }
@@ -45,11 +52,11 @@ final class Vacuum {
      * It waits for no lock, as it runs within a backup that may be the final one.
      */
     void prepare(Link link, boolean isInAHurry) throws SQLException {
-        if (owns(link, LACKS_MAPS)) {
+        if (mayRun(link, LACKS_MAPS)) {
             link.runAlone(schema.qualify(MAPS), MAPS_SECONDS);
         }
         // An index gets its map only when a vacuum finds a page that an earlier one has emptied.
-        if (!isInAHurry && owns(link, LACKS_INDEX_MAPS)) {
+        if (!isInAHurry && mayRun(link, LACKS_INDEX_MAPS)) {
             if (!hasFilled) {
                 String fill = schema.qualify(FILL.replace("@", UUID.randomUUID().toString()));
                 hasFilled = true;
@@ -62,11 +69,10 @@ final class Vacuum {
         }
     }
 
-    private boolean owns(Link link, String condition) throws SQLException {
-        String sql = "SELECT 1 FROM pg_class WHERE oid = ?::text::regclass AND pg_has_role(relowner, 'USAGE')";
+    private boolean mayRun(Link link, String condition) throws SQLException {
         return Dialect.of(link.connection) == Dialect.POSTGRESQL
                 && !link.query(
-                                sql + condition,
+                                HAS_RIGHT + condition,
                                 Database.RECORD_SECONDS,
                                 row -> true,
                                 schema.qualify("murmuration_chunks"))

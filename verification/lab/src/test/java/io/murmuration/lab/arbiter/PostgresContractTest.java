@@ -144,7 +144,7 @@ class PostgresContractTest extends SqlContract {
         pooled.swap("shop.record", null, bytes("a"));
 
         assertThat(readAfterALoginIn("copy", address, pooled)).isEqualTo(bytes("a"));
-        withSetting("copy", named -> named.swap("shop.record", null, bytes("b")));
+        plantRecord("copy", "shop.record");
         assertThat(readAfterALoginIn("copy", address, pooled)).isEqualTo(bytes("b"));
         assertThat(readAfterALoginIn("public", address, pooled)).isEqualTo(bytes("b"));
     }
@@ -430,9 +430,24 @@ class PostgresContractTest extends SqlContract {
         assertThat(arbiter.list("")).containsExactly(second, third);
     }
 
-    @Test
-    void aFullDatabaseReusesTheSpaceOfDeletedBackupsWithoutAutovacuum() throws Exception {
-        TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
+    @ParameterizedTest
+    @CsvSource({
+        "table_owner, ALTER TABLE murmuration_chunks OWNER TO table_owner, 0",
+        "database_owner, ALTER DATABASE %s OWNER TO database_owner, 0",
+        "maintainer, GRANT MAINTAIN ON murmuration_chunks TO maintainer, 170000"
+    })
+    void aFullDatabaseReusesTheSpaceOfDeletedBackupsWithoutAutovacuum(String user, String right, int since)
+            throws Exception {
+        assumeTrue(
+                count("pg_settings WHERE name = 'server_version_num' AND setting::int >= " + since) == 1,
+                "this PostgreSQL does not have that right");
+        arbiter.read("r");
+        execute(List.of(
+                createUser(user),
+                "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO " + user,
+                right.formatted(database)));
+        TransientBackups backups =
+                new TransientBackups(closedLater(Arbiters.open(url(port(), user), system)), "shop", 24);
         save(backups, 1);
         execute(List.of("ALTER TABLE murmuration_chunks SET (autovacuum_enabled = off)"));
         execute(fullAt(14));

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The further tests of an arbiter in a SQL database. */
 abstract class SqlContract extends ServerContract {
@@ -78,7 +79,7 @@ abstract class SqlContract extends ServerContract {
         return url(port(), "test");
     }
 
-    private String url(int port, String user) {
+    String url(int port, String user) {
         return "jdbc:" + kind() + "://127.0.0.1:" + port + "/" + database + "?" + options() + "user=" + user
                 + "&password=" + PASSWORD;
     }
@@ -380,9 +381,39 @@ abstract class SqlContract extends ServerContract {
         }
     }
 
+    /** Puts the record of a second deployment into another schema, which no node would do. */
+    void plantRecord(String schema, String record) throws SQLException {
+        withSetting(schema, named -> named.swap("planted.record", null, bytes("b")));
+        execute(List.of("UPDATE " + schema + ".murmuration_records SET name = '" + record + "'"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangedSettingBeginsNoEmptyStoreAndWaitsForItsTables(boolean hasEmptyTables) throws Exception {
+        create("shop.record", "a");
+        String moved = "moved_" + database;
+        createSchema(moved);
+        if (hasEmptyTables) {
+            withSetting(moved, named -> named.read("r"));
+        }
+
+        withSetting(moved, named -> {
+            assertThatIOException()
+                    .isThrownBy(() -> named.swap("shop.record", null, bytes("b")))
+                    .withMessageContainingAll(SETTING, moved, "move its tables", "cluster-name");
+
+            execute(List.of(
+                    "DROP TABLE IF EXISTS %1$s.murmuration_chunks, %1$s.murmuration_records".formatted(moved),
+                    kind().equals("mariadb")
+                            ? "RENAME TABLE murmuration_records TO " + moved + ".murmuration_records"
+                            : "ALTER TABLE murmuration_records SET SCHEMA " + moved));
+            assertThat(named.read("shop.record").orElseThrow().bytes()).isEqualTo(bytes("a"));
+        });
+    }
+
     @Test
-    void theSettingNamesTheSchemaWhateverThatIsCalledAndWhoeverElseHasTheRecord() throws Exception {
-        create("twin.record", "first");
+    void theSettingNamesTheSchemaWhateverThatIsCalled() throws Exception {
+        create("first.record", "first");
         String name = "A's \"b\" `c`; ?" + database;
         String second = createSchema(name);
 
@@ -393,7 +424,7 @@ abstract class SqlContract extends ServerContract {
 
         assertThat(count(second + ".murmuration_records")).isOne();
         assertThat(count(second + ".murmuration_chunks")).isOne();
-        assertThat(textOf("twin.record")).isEqualTo("first");
+        assertThat(textOf("first.record")).isEqualTo("first");
     }
 
     @Test
@@ -454,10 +485,14 @@ abstract class SqlContract extends ServerContract {
         assertThat(first.swap("two.record", null, bytes("a"))).isPresent();
         assertThat(textOf("two.record")).isEqualTo("a");
 
-        withSetting(other, named -> named.swap("two.record", null, bytes("b")));
+        plantRecord(other, "two.record");
         lendIn(other);
         Arbiter next = closedLater(Arbiters.open("datasource", system));
         assertThatIOException().isThrownBy(() -> next.read("two.record")).withMessageContainingAll(other, SETTING);
+        withSetting(
+                other,
+                named -> assertThat(named.read("two.record").orElseThrow().bytes())
+                        .isEqualTo(bytes("b")));
     }
 
     @Test
