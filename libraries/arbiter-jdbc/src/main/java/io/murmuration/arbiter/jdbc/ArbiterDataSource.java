@@ -40,7 +40,7 @@ public final class ArbiterDataSource {
     static Connection connect(ActorSystem<?> system) throws SQLException {
         DataSource source = ID.apply(system).source;
         if (source == null) {
-            throw new SQLException("the application has not called ArbiterDataSource.set yet");
+            throw new Database.Refusal("the application has not called ArbiterDataSource.set yet");
         }
         return source.getConnection();
     }

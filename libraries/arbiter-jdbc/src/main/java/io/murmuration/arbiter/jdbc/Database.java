@@ -55,8 +55,17 @@ final class Database {
         }
     }
 
+    /** The node itself refuses the database, for a reason that needs no further advice. */
+    static class Refusal extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        Refusal(String reason) {
+            super(reason);
+        }
+    }
+
     /** The connection leads to the wrong place. It is ended, so that no pool lends it again. */
-    static class Unfit extends SQLException {
+    static class Unfit extends Refusal {
         private static final long serialVersionUID = 1;
 
         Unfit(String reason) {
@@ -105,6 +114,7 @@ final class Database {
 
     private static final String CANCELLED = "57014";
     private static final String KEY_IN_USE = "23505";
+    private static final String FILE_IS_GONE = "23503";
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
 
     /** The states for a missing right, and for a role that has gone. */
@@ -202,6 +212,9 @@ final class Database {
     }
 
     private IOException failure(Exception e) {
+        if (e instanceof Refusal) {
+            return new IOException("the arbiter " + shown + " cannot be used (" + secrets.text(e) + ")");
+        }
         return isFull(e)
                 ? new Full("the arbiter " + shown + " is full (" + secrets.text(e) + "): give the database more space")
                 : failure(secrets.text(e));
@@ -252,7 +265,7 @@ final class Database {
                 return false;
             }
             // The write may wait for the row of an earlier login, which waits for the standby.
-            throw Session.isSilence(e) || stateOf(e).equals(CANCELLED) ? new NoPrimary(OUT_OF_TIME) : e;
+            throw isOutOfTime(e) ? new NoPrimary(OUT_OF_TIME) : e;
         }
     }
 
@@ -293,6 +306,10 @@ final class Database {
         if (Dialect.of(connection).isStandby(connection)) {
             throw new NoPrimary("the server is a standby or read-only, and only the primary has the present state");
         }
+    }
+
+    static boolean isOutOfTime(SQLException e) {
+        return Session.isSilence(e) || stateOf(e).equals(CANCELLED);
     }
 
     private static String stateOf(Exception e) {
@@ -450,7 +467,9 @@ final class Database {
 
         void vacuum() {
             tidy(link -> {
-                vacuum.run(link, seconds - 1);
+                vacuum.run(link, seconds - 1)
+                        .ifPresent(
+                                why -> LOG.warn("the space of deleted backups waits for autovacuum: reason={}", why));
                 return true;
             });
         }
@@ -499,7 +518,7 @@ final class Database {
             try {
                 return link.run(schema.qualify(dialect.confirmed(sql)), seconds - 1, change, values);
             } catch (SQLException e) {
-                if (stateOf(e).equals(KEY_IN_USE)) {
+                if (stateOf(e).equals(KEY_IN_USE) || stateOf(e).equals(FILE_IS_GONE)) {
                     return false;
                 }
                 throw e;
@@ -630,24 +649,33 @@ final class Database {
         }
 
         /**
-         * A database that has lost its tables may be about to get them from a dump, whose rows do
-         * not load into tables in use. Only a final backup cannot wait for that.
+         * A database that lacks tables may be about to get them from a dump or another schema,
+         * which fails beside tables in use. Only a final backup cannot wait for that. The table of
+         * the records is created last, so the others belong to it.
          */
         private void createTables(Link link) throws SQLException {
-            if (hasSeenRecords && !connector.isInAHurry()) {
-                requireRecords(link);
+            if (!connector.isInAHurry() && has(link, "murmuration_records")) {
+                if (!has(link, "murmuration_files") || !has(link, "murmuration_chunks")) {
+                    throw new Refusal("one of its three tables is missing: move or restore it, or create it as the"
+                            + " manual shows");
+                }
+            } else if (!connector.isInAHurry() && hasSeenRecords) {
+                throw new NoPrimary(
+                        "its tables are gone: restore them, or create them as the manual shows, before a stop");
+            } else {
+                create(link);
             }
-            create(link);
         }
 
-        private void requireRecords(Link link) throws SQLException {
+        private boolean has(Link link, String table) throws SQLException {
             try {
-                link.query(schema.qualify("SELECT 1 FROM murmuration_records WHERE 1 = 0"), 0, row -> true);
+                link.query(schema.qualify("SELECT 1 FROM " + table + " WHERE 1 = 0"), 0, row -> true);
+                return true;
             } catch (SQLException e) {
-                throw NO_TABLE.contains(stateOf(e))
-                        ? new NoPrimary(
-                                "its tables are gone: restore them, or create them as the manual shows, before a stop")
-                        : e;
+                if (NO_TABLE.contains(stateOf(e))) {
+                    return false;
+                }
+                throw e;
             }
         }
 

@@ -181,12 +181,12 @@ enum Dialect {
         // MariaDB ignores the case of names unless it is told otherwise.
         String options = this == MARIADB ? " ENGINE=InnoDB CHARACTER SET ascii COLLATE ascii_bin" : "";
         return List.of(
-                "CREATE TABLE IF NOT EXISTS murmuration_records (name VARCHAR(240) NOT NULL PRIMARY KEY,"
-                        + " version VARCHAR(36) NOT NULL, content " + bytes + " NOT NULL)" + options,
                 "CREATE TABLE IF NOT EXISTS murmuration_files (id VARCHAR(36) NOT NULL PRIMARY KEY,"
                         + " name VARCHAR(240) NOT NULL, chunks INT, changed BIGINT NOT NULL)" + options,
                 "CREATE TABLE IF NOT EXISTS murmuration_chunks (id VARCHAR(36) NOT NULL, place INT NOT NULL,"
                         + " content " + bytes + " NOT NULL, PRIMARY KEY (id, place),"
-                        + " FOREIGN KEY (id) REFERENCES murmuration_files (id) ON DELETE CASCADE)" + options);
+                        + " FOREIGN KEY (id) REFERENCES murmuration_files (id) ON DELETE CASCADE)" + options,
+                "CREATE TABLE IF NOT EXISTS murmuration_records (name VARCHAR(240) NOT NULL PRIMARY KEY,"
+                        + " version VARCHAR(36) NOT NULL, content " + bytes + " NOT NULL)" + options);
     }
 }

@@ -113,34 +113,38 @@ final class Link implements AutoCloseable {
         return role == null || role.equals(formerRole) || Dialect.of(connection) != Dialect.POSTGRESQL ? null : role;
     }
 
-    /** Runs a statement of PostgreSQL that cannot be in a transaction, in the present role. */
-    void runAlone(String sql, int seconds) throws SQLException {
+    /**
+     * Runs a statement of PostgreSQL that cannot be in a transaction, in the present role. Returns
+     * false if the session would need that role, and a proxy may lend it to other clients.
+     */
+    boolean runAlone(String sql, int seconds) throws SQLException {
         Role own = roleToTake();
         try (Statement statement = connection.createStatement()) {
             statement.setQueryTimeout(seconds);
             if (own == null) {
                 statement.execute(sql);
-                return;
+                return true;
             }
             String wayBack = wayBack(statement);
+            if (wayBack == null) {
+                return false;
+            }
             try {
                 statement.execute(own.setting("SESSION"));
                 statement.execute(sql);
+                return true;
             } finally {
                 executeOrAbort(wayBack);
             }
         }
     }
 
-    /** Returns the statements that restore the role of a session which no other client gets. */
-    private String wayBack(Statement statement) throws SQLException {
+    /** Returns the statements that restore the role of the session; null behind a proxy. */
+    private @Nullable String wayBack(Statement statement) throws SQLException {
         try (ResultSet row = statement.executeQuery("SELECT pg_backend_pid(),"
                 + " format('SET SESSION AUTHORIZATION %I; SET role TO %L', session_user, current_setting('role'))")) {
-            if (row.next() && row.getInt(1) == processOfLogin()) {
-                return row.getString(2);
-            }
+            return row.next() && row.getInt(1) == processOfLogin() ? row.getString(2) : null;
         }
-        throw new SQLException("the connection is in a role that may not vacuum, and a proxy may share it");
     }
 
     /** A proxy names a process of its own at the login. Returns 0 if the driver does not tell. */

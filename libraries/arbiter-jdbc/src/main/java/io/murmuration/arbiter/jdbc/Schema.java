@@ -35,6 +35,9 @@ final class Schema {
     /** The class of the states for a missing table or right. */
     private static final String NO_ACCESS = "42";
 
+    /** The server ends a wait for a lock before the login is given up. */
+    private static final int READ_SECONDS = 5;
+
     private final String named;
     private final Supplier<Pool> ofPool;
 
@@ -75,7 +78,7 @@ final class Schema {
                 Optional<String> other = otherWithCluster(link, own);
                 if (other.isPresent()) {
                     // The connection is not at fault, and so stays in its pool.
-                    throw new SQLException(SETTING + " is " + own + ", but " + hasRecords(other.get()));
+                    throw new Database.Refusal(SETTING + " is " + own + ", but " + hasRecords(other.get()));
                 }
             }
             take(known, own);
@@ -177,11 +180,14 @@ final class Schema {
             if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
                 return false;
             }
-            throw e;
+            throw Database.isOutOfTime(e)
+                    ? new Database.Refusal(schema + ".murmuration_records is locked or slow, and may have the records"
+                            + " of this cluster name")
+                    : e;
         }
     }
 
     private static List<String> texts(Link link, String sql) throws SQLException {
-        return link.query(sql, 0, row -> row.getString(1));
+        return link.query(sql, READ_SECONDS, row -> row.getString(1));
     }
 }

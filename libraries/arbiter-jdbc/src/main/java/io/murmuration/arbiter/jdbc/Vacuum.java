@@ -1,7 +1,9 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Has PostgreSQL reuse the space of deleted chunks now, if this user may vacuum. Otherwise its
@@ -11,22 +13,29 @@ final class Vacuum {
 
     private static final int MAPS_SECONDS = 2;
 
+    /** Two rounds of autovacuum create all maps. A server may also have it turned off. */
+    private static final int MOST_FILLS = 4;
+
     private static final String MAPS = "VACUUM (SKIP_LOCKED, TRUNCATE false) murmuration_chunks";
 
     /** A vacuum without such a right only warns. Servers before 17 refuse the word MAINTAIN. */
-    private static final String HAS_RIGHT = "SELECT 1 FROM pg_class, pg_database"
-            + " WHERE pg_class.oid = ?::text::regclass AND datname = current_database()"
-            + " AND (pg_has_role(relowner, 'USAGE') OR pg_has_role(datdba, 'USAGE')"
+    private static final String HAS_RIGHT = "pg_has_role(relowner, 'USAGE')"
+            + " OR pg_has_role((SELECT datdba FROM pg_database WHERE datname = current_database()), 'USAGE')"
             + " OR CASE WHEN current_setting('server_version_num')::int >= 170000"
-            + " THEN has_table_privilege(pg_class.oid, 'MAINTAIN') END)";
+            + " THEN has_table_privilege(oid, 'MAINTAIN') END";
 
     private static final String LACKS_MAPS =
-            " AND 0 IN (pg_relation_size(pg_class.oid, 'vm'), pg_relation_size(reltoastrelid, 'vm'))";
+            "0 IN (pg_relation_size(oid, 'vm'), pg_relation_size(reltoastrelid, 'vm'))";
 
-    private static final String LACKS_INDEX_MAPS = " AND EXISTS (SELECT FROM pg_index"
+    private static final String LACKS_INDEX_MAPS = "EXISTS (SELECT FROM pg_index"
             + " WHERE indrelid IN (pg_class.oid, reltoastrelid) AND pg_relation_size(indexrelid, 'fsm') = 0)";
 
-    /** Fills a few pages of both indexes, with 1.3 MB in all, and undoes that. */
+    private static final String AWAITS_VACUUM = "pg_stat_get_dead_tuples(oid) >= 600";
+
+    /**
+     * Fills a few pages of both indexes, with 1.3 MB in all, and undoes that. So many dead rows
+     * also start autovacuum.
+     */
     private static final String FILL = "DO $fill$ BEGIN"
             + " INSERT INTO murmuration_files (id, name, changed) VALUES ('@', '', 0);"
             + " INSERT INTO murmuration_chunks (id, place, content) SELECT '@', place,"
@@ -35,16 +44,15 @@ final class Vacuum {
             + " RAISE EXCEPTION 'undone'; EXCEPTION WHEN raise_exception OR disk_full THEN END $fill$";
 
     private final Schema schema;
-    private volatile boolean hasFilled;
+    private final AtomicInteger fills = new AtomicInteger();
 
     Vacuum(Schema schema) {
         this.schema = schema;
     }
 
-    void run(Link link, int seconds) throws SQLException {
-        if (mayRun(link, "")) {
-            link.runAlone(schema.qualify("VACUUM murmuration_chunks"), seconds);
-        }
+    /** Returns why the space has to wait for autovacuum; empty if it does not. */
+    Optional<String> run(Link link, int seconds) throws SQLException {
+        return isPostgres(link) ? vacuum(link, "VACUUM murmuration_chunks", seconds) : Optional.empty();
     }
 
     /**
@@ -52,30 +60,52 @@ final class Vacuum {
      * It waits for no lock, as it runs within a backup that may be the final one.
      */
     void prepare(Link link, boolean isInAHurry) throws SQLException {
-        if (mayRun(link, LACKS_MAPS)) {
-            link.runAlone(schema.qualify(MAPS), MAPS_SECONDS);
+        if (!isPostgres(link)) {
+            return;
+        }
+        if (holds(link, LACKS_MAPS)) {
+            vacuum(link, MAPS, MAPS_SECONDS);
         }
         // An index gets its map only when a vacuum finds a page that an earlier one has emptied.
-        if (!isInAHurry && mayRun(link, LACKS_INDEX_MAPS)) {
-            if (!hasFilled) {
+        if (!isInAHurry && holds(link, LACKS_INDEX_MAPS)) {
+            if (fills.get() < MOST_FILLS && !holds(link, AWAITS_VACUUM)) {
+                fills.incrementAndGet();
                 String fill = schema.qualify(FILL.replace("@", UUID.randomUUID().toString()));
-                hasFilled = true;
                 link.run(fill, Database.RECORD_SECONDS, (statement, hasRows) -> true);
-                link.runAlone(schema.qualify(MAPS), Database.RECORD_SECONDS);
+                vacuum(link, MAPS, Database.RECORD_SECONDS);
             }
             // Such a page counts only after a later transaction.
             link.query("SELECT txid_current()", MAPS_SECONDS, row -> true);
-            link.runAlone(schema.qualify(MAPS), MAPS_SECONDS);
+            vacuum(link, MAPS, MAPS_SECONDS);
         }
     }
 
-    private boolean mayRun(Link link, String condition) throws SQLException {
-        return Dialect.of(link.connection) == Dialect.POSTGRESQL
-                && !link.query(
-                                HAS_RIGHT + condition,
-                                Database.RECORD_SECONDS,
-                                row -> true,
-                                schema.qualify("murmuration_chunks"))
-                        .isEmpty();
+    private Optional<String> vacuum(Link link, String sql, int seconds) throws SQLException {
+        Role former = link.role();
+        try {
+            if (!holds(link, HAS_RIGHT)) {
+                // The role of a tenant may use the tables without owning them.
+                link.actAs(Role.OF_LOGIN);
+                if (!holds(link, HAS_RIGHT)) {
+                    return Optional.of("this user may not vacuum murmuration_chunks: make it the owner of that table");
+                }
+            }
+            return link.runAlone(schema.qualify(sql), seconds)
+                    ? Optional.empty()
+                    : Optional.of("a proxy lends the connection in a role that may not vacuum: use a JDBC URL");
+        } finally {
+            link.actAs(former);
+        }
+    }
+
+    private static boolean isPostgres(Link link) throws SQLException {
+        return Dialect.of(link.connection) == Dialect.POSTGRESQL;
+    }
+
+    /** Returns whether a condition holds for the table of the chunks. */
+    private boolean holds(Link link, String condition) throws SQLException {
+        String sql = "SELECT 1 FROM pg_class WHERE oid = ?::text::regclass AND (" + condition + ")";
+        return !link.query(sql, Database.RECORD_SECONDS, row -> true, schema.qualify("murmuration_chunks"))
+                .isEmpty();
     }
 }

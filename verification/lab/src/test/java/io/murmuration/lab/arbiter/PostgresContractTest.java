@@ -39,6 +39,10 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Tag("slow")
 class PostgresContractTest extends SqlContract {
 
+    /** The indexes of the chunks that a vacuum on a full disk would fail at. */
+    private static final String WITHOUT_MAP = "pg_index, pg_class WHERE relname = 'murmuration_chunks'"
+            + " AND indrelid IN (oid, reltoastrelid) AND pg_relation_size(indexrelid, 'fsm') = 0";
+
     private PostgresServer server;
 
     @BeforeAll
@@ -458,6 +462,62 @@ class PostgresContractTest extends SqlContract {
 
         assertThat(count("generate_series(1, pg_total_relation_size('murmuration_chunks') / 900000) AS backups"))
                 .isBetween(3L, 7L);
+    }
+
+    @Test
+    void theOwnerAlsoVacuumsIfTheRoleOfATenantMayUseTheTables() throws Exception {
+        arbiter.read("r");
+        execute(List.of(
+                "CREATE ROLE tenant",
+                "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO tenant",
+                "ALTER TABLE murmuration_chunks SET (autovacuum_enabled = off)"));
+        try (HikariDataSource pool = pool(2);
+                Arbiter pooled = Arbiters.open("datasource", system)) {
+            pool.setAutoCommit(true);
+            pool.setConnectionInitSql("SET ROLE tenant");
+
+            pooled.put("shop.backup", out -> out.write(7));
+        }
+
+        assertThat(count(WITHOUT_MAP)).isZero();
+    }
+
+    @Test
+    void autovacuumCreatesTheMapsOfAYoungTableThatTheUserMayNotVacuum() throws Exception {
+        arbiter.read("r");
+        execute(List.of(
+                createUser("writer"),
+                "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO writer",
+                "ALTER SYSTEM SET autovacuum_naptime = 1",
+                "SELECT pg_reload_conf()"));
+        try (Arbiter plain = Arbiters.open(url(port(), "writer"), system)) {
+            await().atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> {
+                        plain.put("shop.backup", out -> out.write(7));
+                        return count(WITHOUT_MAP) == 0;
+                    });
+        } finally {
+            execute(List.of("ALTER SYSTEM RESET autovacuum_naptime", "SELECT pg_reload_conf()"));
+        }
+    }
+
+    @Test
+    void aLockOnTheRecordsOfAnotherSchemaIsNamedAndLeavesNoStatementWaiting() throws Exception {
+        arbiter.read("r");
+        createSchema("own");
+        try (Connection other = DriverManager.getConnection(url());
+                Statement statement = other.createStatement()) {
+            statement.execute("BEGIN; LOCK murmuration_records");
+
+            withSetting(
+                    "own",
+                    named -> assertThatIOException()
+                            .isThrownBy(() -> named.read("shop.record"))
+                            .withMessageContaining("\"public\".murmuration_records is locked"));
+
+            assertThat(count("pg_stat_activity WHERE wait_event_type = 'Lock'")).isZero();
+        }
     }
 
     @Test

@@ -182,7 +182,7 @@ abstract class SqlContract extends ServerContract {
         assertThat(count("murmuration_chunks")).isZero();
 
         execute(List.of("DROP TABLE murmuration_chunks"));
-        assertThatIOException().isThrownBy(() -> plain.put("g", out -> {})).withMessageContaining("may create");
+        assertThatIOException().isThrownBy(() -> plain.put("g", out -> {})).withMessageContaining("is missing");
     }
 
     /** Stores a backup of four chunks. */
@@ -402,13 +402,36 @@ abstract class SqlContract extends ServerContract {
                     .isThrownBy(() -> named.swap("shop.record", null, bytes("b")))
                     .withMessageContainingAll(SETTING, moved, "move its tables", "cluster-name");
 
-            execute(List.of(
-                    "DROP TABLE IF EXISTS %1$s.murmuration_chunks, %1$s.murmuration_records".formatted(moved),
-                    kind().equals("mariadb")
-                            ? "RENAME TABLE murmuration_records TO " + moved + ".murmuration_records"
-                            : "ALTER TABLE murmuration_records SET SCHEMA " + moved));
+            execute(List.of("DROP TABLE IF EXISTS " + moved + ".murmuration_records"));
+            move("records", moved);
             assertThat(named.read("shop.record").orElseThrow().bytes()).isEqualTo(bytes("a"));
         });
+    }
+
+    @Test
+    void aNodeCreatesNoTableInThePlaceOfOneThatIsStillToBeMoved() throws Exception {
+        create("shop.record", "a");
+        arbiter.put("shop.backup", out -> out.write(7));
+        String moved = "moved_" + database;
+        createSchema(moved);
+
+        withSetting(moved, named -> {
+            for (String table : List.of("records", "files", "chunks")) {
+                assertThatIOException()
+                        .isThrownBy(() -> named.get("shop.backup").read());
+                move(table, moved);
+            }
+            try (InputStream in = named.get("shop.backup")) {
+                assertThat(in.read()).isEqualTo(7);
+            }
+        });
+    }
+
+    private void move(String table, String schema) throws SQLException {
+        String sql = kind().equals("mariadb")
+                ? "RENAME TABLE murmuration_%1$s TO %2$s.murmuration_%1$s"
+                : "ALTER TABLE murmuration_%s SET SCHEMA %s";
+        execute(List.of(sql.formatted(table, schema)));
     }
 
     @Test
