@@ -8,6 +8,7 @@ import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.bootstrap.Rollbacks;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -223,6 +224,12 @@ public final class Courier {
 
     /** The entities that wait for room among the trials, with the failures of their items. */
     private final Map<String, Integer> withoutRoom = new LinkedHashMap<>();
+
+    /**
+     * The names of the items that wait for another release, by entity. They keep their failures, as
+     * they may end its nodes. Further trials here would only count the crashes of other items.
+     */
+    private final Map<String, Set<Bytes>> tooNew = new LinkedHashMap<>();
 
     /** The appointments of visits that are repeated, the oldest first. */
     private final TreeSet<Appointment> repeated =
@@ -498,7 +505,8 @@ public final class Courier {
         return item.hasNoTryLeft()
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
                 || item.followsSkipped(startMillis)
-                || visit.followsRetry;
+                || (visit.followsRetry
+                        && !tooNew.getOrDefault(visit.id, Set.of()).contains(item.name()));
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
@@ -632,8 +640,11 @@ public final class Courier {
             case POSTPONED -> {
                 if (ending.loss() != null && ending.loss().reason() == Reason.QUOTA) {
                     visit.heldDepth = item.value().source().depth();
+                    // Its handler has returned, so the crashes that it has seen had other causes.
+                    visit.item = item.withFailures(0);
                 } else if (ending.loss() != null && ending.loss().reason() == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
+                    tooNew.computeIfAbsent(id, any -> new HashSet<>()).add(item.name());
                 }
                 postponeUntried(visit, ending.why(), nowMillis);
             }
@@ -741,7 +752,8 @@ public final class Courier {
             long next = visit.nextMillis > nowMillis || visit.hasProgressed ? visit.nextMillis : visit.laterMillis;
             long due = Math.max(nowMillis, Math.min(next, nowMillis + pauseMillis(pauses)));
             appoint(new Appointment(due, visit.id, visit.sinceMillis, pauses + 1));
-        } else if (visit.nextMillis != NEVER) {
+        } else {
+            tooNew.remove(visit.id);
             expect(visit.id, visit.nextMillis, nowMillis);
         }
         tick(nowMillis);

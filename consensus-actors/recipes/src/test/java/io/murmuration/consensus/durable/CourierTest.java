@@ -63,6 +63,28 @@ class CourierTest implements Courier.Effects {
     }
 
     @Test
+    void aHandlerThatHasReturnedAndOnlyLacksRoomLosesAllItsFailures() {
+        inherit(3);
+        courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.QUOTA, "the store is full")), LATER);
+
+        assertThat(written).containsExactly("4 failures", "delivered", "0 failures");
+    }
+
+    @Test
+    void whatWaitsForAnotherReleaseKeepsItsFailuresAndIsTriedOnlyOnce() {
+        inherit(3);
+        courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
+        courier.written("ann", new EntityCommand.Result(9, EntityCommand.Verdict.DONE, 0), LATER);
+
+        courier.tick(LATER + 1_000);
+        Pending reminder = new Pending(new Pending.Progress(5, 5, 3), null, "", new Payload(1, "", "", Bytes.EMPTY));
+        List<Item> again = List.of(new Item(EntityKeys.reminder("r"), 9, reminder));
+        courier.read("ann", new EntityQuery.Batch(9, again, Courier.NEVER, EntityQuery.Caution.TRY), LATER + 1_000);
+
+        assertThat(written).containsExactly("4 failures", "delivered", "3 failures", "delivered");
+    }
+
+    @Test
     void theStopThatFollowsAFatalErrorDoesNot() {
         inherit(2);
         courier.convict("ann");

@@ -37,6 +37,9 @@ class CrashLoopTest {
     /** Sends a fatal note to another entity. */
     private static final String FORWARD = "forward";
 
+    /** Takes more than half of a small quota. Its reminder sets itself again, and so obeys that. */
+    private static final String LARGE = "large";
+
     sealed interface Command extends WireMessage {}
 
     record Remind(String name, String text) implements Command {}
@@ -60,6 +63,7 @@ class CrashLoopTest {
     private boolean isSplit;
 
     private Duration downtime = Duration.ZERO;
+    private long quota = 1 << 20;
 
     private Platform platform() {
         return new Platform(
@@ -78,6 +82,7 @@ class CrashLoopTest {
                         Notes.class,
                         () -> new Notes(""),
                         (entity, notes, command) -> handle(at, notes, command))
+                .withQuota(quota)
                 .withListener(events::add);
     }
 
@@ -101,6 +106,9 @@ class CrashLoopTest {
         String text = ((Note) command).text();
         if (text.equals(FORWARD)) {
             return Effect.save(new Notes(notes.texts() + text)).send(ofCarl(at).entity("carl"), new Note(FATAL));
+        } else if (text.equals(LARGE)) {
+            return Effect.save(new Notes(notes.texts() + text + " ".repeat(12_000)))
+                    .remind("r", Duration.ofDays(1), new Note(""));
         } else if (text.equals(FATAL)) {
             // Nothing leaves the process from here on.
             at.process.pause();
@@ -140,7 +148,7 @@ class CrashLoopTest {
             ofCarl(at);
         };
         int crashes = 0;
-        for (int calm = 0; calm < steps && crashes < 18; calm++) {
+        for (int calm = 0; calm < steps && crashes < 50; calm++) {
             if (platform.running.isEmpty() && isSplit) {
                 platform.launch(1, "murmuration.membership.tags.role = notes");
                 platform.launch(1, "murmuration.membership.tags.role = carls");
@@ -206,6 +214,30 @@ class CrashLoopTest {
                     .filteredOn(WorkerEvent.SetAside.class::isInstance)
                     .isNotEmpty()
                     .allMatch(event -> event.toString().contains("carl"));
+        }
+    }
+
+    @Test
+    void remindersThatWaitForRoomCollectNoFailuresOfOthers() {
+        try (Platform platform = platform()) {
+            quota = 20_000;
+            List<String> waiting = List.of("w1", "w2", "w3", "w4");
+            Entities<Command> first = entities(platform.start(1).get(0));
+            waiting.forEach(id -> platform.await(first.entity(id).send(new Remind("r", LARGE))));
+            platform.await(first.entity("filler").send(new Note(LARGE)));
+            for (int seconds : List.of(20, 100, 140, 180, 220)) {
+                platform.await(first.entity("ann" + seconds).send(new Repeat(FATAL, seconds)));
+            }
+            platform.pass(DUE.dividedBy(2));
+            platform.stop(platform.running);
+
+            assertThat(outlast(platform, 1, 30)).isBetween(10, 45);
+            platform.stop(platform.running);
+            quota = 1 << 20;
+            assertThat(outlast(platform, 1)).isZero();
+
+            assertThat(waiting)
+                    .allSatisfy(id -> assertThat(notesOf(platform, id).strip()).isEqualTo(LARGE));
         }
     }
 
