@@ -58,6 +58,11 @@ public final class HandoverCore {
         /** Calls {@link Replicas#keepVote}, unless the node only gives its replica up. */
         void keepVote(Consumer<Boolean> then);
 
+        /** Returns false while it saves the store, as its heirs may be unable to. */
+        default boolean mayRelease() {
+            return true;
+        }
+
         /** The time limit has restarted, because an heir receives the state or voters change. */
         void extended();
 
@@ -344,11 +349,21 @@ public final class HandoverCore {
                 }
                 leftGroup();
             } else if (goal.isTransient() && departure.isRemoved()) {
-                replicas.releaseStore();
-                leaveGroups(replicas, now);
+                release(now);
             } else {
                 end(Outcome.STAYS);
             }
+        }
+
+        private void release(long now) {
+            if (outcome != null) {
+                return;
+            } else if (now - untilNanos < 0 && !node.mayRelease()) {
+                node.after(PAUSE, this::release);
+                return;
+            }
+            replicas.releaseStore();
+            leaveGroups(replicas, now);
         }
 
         private void alone(long now) {

@@ -1,5 +1,7 @@
 package io.murmuration.consensus.autopilot;
 
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+
 /**
  * One replica of the group as seen by its leader.
  *
@@ -39,9 +41,8 @@ public record ReplicaInfo(
             this(leaves, isTransient, gone, named, 0);
         }
 
-        /** A mark without its low byte only says that there should be a record. */
         boolean findsRecord() {
-            return (arbiterMark & 0xff) != 0;
+            return NodeAdvertisement.findsRecord(arbiterMark);
         }
     }
 

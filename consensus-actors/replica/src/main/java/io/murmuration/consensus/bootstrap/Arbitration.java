@@ -107,8 +107,7 @@ public final class Arbitration implements Permit {
      */
     public record Situation(long cluster, List<ReplicaFacts> replicas, Fleet fleet, Survey survey) {
 
-        @Nullable
-        ReplicaFacts store() {
+        public @Nullable ReplicaFacts store() {
             return replicas.isEmpty() || !replicas.get(0).group().equals(GroupSettings.STORE) ? null : replicas.get(0);
         }
 
@@ -703,6 +702,8 @@ public final class Arbitration implements Permit {
         if (saved != null && (record == null ? isUnrecorded() : saved.equals(record.backup))) {
             unrecorded = null;
             effects.recorded(saved);
+        } else if (saved != null && record != null && record.hasLaterBackup(saved)) {
+            unrecorded = null;
         }
         leadPassing.look(seen.replicas(), now);
         ReplicaFacts store = seen.store();

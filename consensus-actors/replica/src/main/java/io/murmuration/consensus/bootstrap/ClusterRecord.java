@@ -180,6 +180,11 @@ public final class ClusterRecord {
         return term > saved.term() || index > saved.index();
     }
 
+    /** Returns whether another leader has recorded a backup since that one was written. */
+    boolean hasLaterBackup(Saved saved) {
+        return backup != null && backup.cluster() == saved.cluster() && backup.index() > saved.index();
+    }
+
     /** Returns the last term in which an entry up to the recorded index can have been written. */
     long lastTerm() {
         return backup != null && backup.cluster() == cluster ? Math.max(term, backup.term()) : term;

@@ -48,6 +48,10 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
             return member.isLive() && advertisement.isTransient() && stage() == Stage.STAYING && mayVote(member);
         }
 
+        private boolean findsRecord() {
+            return NodeAdvertisement.findsRecord(advertisement.arbiterMark());
+        }
+
         /** Returns whether it belongs to that cluster, or to none yet. */
         public boolean isFor(long cluster) {
             return advertisement.state() != State.INITIALISED || advertisement.clusterId() == cluster;
@@ -120,6 +124,18 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
             }
         }
         return null;
+    }
+
+    /**
+     * Returns whether other nodes with a replica of that cluster find no record in their arbiter,
+     * and none stays that finds one.
+     */
+    public boolean hasOnlyHeirsWithoutRecord(long cluster) {
+        List<Instance> heirs = instances.stream()
+                .filter(each -> !each.name().equals(self) && each.member().isLive() && each.holds(cluster))
+                .toList();
+        return heirs.stream().anyMatch(each -> !each.findsRecord())
+                && heirs.stream().noneMatch(each -> each.findsRecord() && each.isEligible());
     }
 
     /** Returns whether a live member has a replica of that cluster. */

@@ -215,6 +215,11 @@ public record NodeAdvertisement(
                 disputes);
     }
 
+    /** Returns false also for a mark without its low byte, which only says that there is one. */
+    public static boolean findsRecord(long arbiterMark) {
+        return (arbiterMark & 0xff) != 0;
+    }
+
     /** Returns a copy with that mark of the arbiter's record. */
     public NodeAdvertisement withArbiterMark(long mark) {
         return new NodeAdvertisement(

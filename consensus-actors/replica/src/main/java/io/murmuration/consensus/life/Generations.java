@@ -7,7 +7,9 @@ import io.murmuration.consensus.bootstrap.Arbitration.Phase;
 import io.murmuration.consensus.bootstrap.Arbitration.Situation;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.GenerationNote;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
@@ -48,6 +50,9 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     private @Nullable String foundVersion;
 
     private boolean claimsFromReplica;
+
+    /** The replica of the store at the last look. */
+    private @Nullable ReplicaFacts store;
 
     private boolean isLooking;
     private boolean isRaising;
@@ -128,6 +133,17 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         return core.mark();
     }
 
+    /** Returns false while this node saves the store for heirs that find no record. */
+    boolean mayRelease() {
+        LocalReplicas replicas = life.replicas();
+        boolean works = NodeAdvertisement.findsRecord(mark()) && core.problem().isEmpty();
+        return replicas == null
+                || store == null
+                || !works
+                || !Fleet.of(process.view()).hasOnlyHeirsWithoutRecord(life.cluster())
+                || replicas.mayClose(store);
+    }
+
     String whyNotRecover() {
         return isUnfit ? "" : core.whyNotRecover();
     }
@@ -172,7 +188,9 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         LocalReplicas replicas = life.replicas();
         Consumer<List<ReplicaFacts>> inspected = facts -> pass((own, now) -> {
             if (Objects.equals(replicas, life.replicas())) {
-                own.look(new Situation(life.cluster(), facts, life.fleet(), process.survey()), now);
+                Situation situation = new Situation(life.cluster(), facts, life.fleet(), process.survey());
+                store = situation.store();
+                own.look(situation, now);
             }
         });
         if (replicas == null) {

@@ -97,6 +97,11 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public boolean mayRelease() {
+        return life.mayRelease();
+    }
+
+    @Override
     public void extended() {
         progress.run();
     }

@@ -731,6 +731,10 @@ public final class NodeLife {
         return failure.isEmpty() && generations != null && generations.isStarting();
     }
 
+    boolean mayRelease() {
+        return generations == null || generations.mayRelease();
+    }
+
     boolean isChangingFiles() {
         return !whenStopped.isEmpty() || process.isRecovering();
     }

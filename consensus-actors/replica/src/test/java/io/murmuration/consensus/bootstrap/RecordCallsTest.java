@@ -285,6 +285,32 @@ class RecordCallsTest {
     }
 
     @Test
+    void aFormerLeaderForgetsItsBackupWhenTheRecordNamesALaterOne() {
+        Arbitration node = new Arbitration(
+                new Arbitration.Settings(1, 20_000, 1, 1, 0, 0),
+                CLUSTER,
+                new GenerationNote(GenerationNote.Kind.RECORDED, 1, -1, 2, CLUSTER, ""),
+                new SplittableRandom(1),
+                new Arbitration.Start(effects, 0));
+        node.listed(List.of(), 0);
+        node.found("v1", record(), 0);
+        node.saved(new ClusterRecord.Saved("b.backup", CLUSTER, 1, 7), 0);
+        node.listed(List.of(), 10 * SECOND);
+        node.failed("it is away", 10 * SECOND);
+        assertThat(node.whyNoBackup()).contains("has not taken the last one");
+
+        ClusterRecord later = record();
+        later.backup = new ClusterRecord.Saved("c.backup", CLUSTER, 2, 8);
+        node.listed(List.of(), 20 * SECOND);
+        node.found("v2", later, 20 * SECOND);
+        node.listed(List.of(), 30 * SECOND);
+        node.failed("it is away", 30 * SECOND);
+
+        assertThat(node.problem()).isNotEmpty();
+        assertThat(node.whyNoBackup()).isEmpty();
+    }
+
+    @Test
     void aClaimantCountsOnlyUnbrokenTimeInWhichWritesWork() {
         read(0, "v1", 0);
         read(9, "v1", 9);
