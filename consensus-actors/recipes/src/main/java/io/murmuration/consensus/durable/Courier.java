@@ -8,7 +8,6 @@ import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.bootstrap.Rollbacks;
 import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -505,8 +504,12 @@ public final class Courier {
         return item.hasNoTryLeft()
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
                 || item.followsSkipped(startMillis)
-                || (visit.followsRetry
-                        && !tooNew.getOrDefault(visit.id, Set.of()).contains(item.name()));
+                || (visit.followsRetry && !isTooNew(visit, item));
+    }
+
+    private boolean isTooNew(Visit visit, Item item) {
+        Set<Bytes> names = tooNew.get(visit.id);
+        return names != null && names.contains(item.name());
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
@@ -644,7 +647,7 @@ public final class Courier {
                     visit.item = item.withFailures(0);
                 } else if (ending.loss() != null && ending.loss().reason() == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
-                    tooNew.computeIfAbsent(id, any -> new HashSet<>()).add(item.name());
+                    tooNew.computeIfAbsent(id, any -> new LinkedHashSet<>()).add(item.name());
                 }
                 postponeUntried(visit, ending.why(), nowMillis);
             }
