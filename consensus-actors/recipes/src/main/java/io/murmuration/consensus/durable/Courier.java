@@ -131,6 +131,24 @@ public final class Courier {
         int restarts;
     }
 
+    /** The items of an entity whose handlers have run here in vain, by their names. */
+    private static final class Obstacles {
+
+        /**
+         * These wait for another release. They keep their failures, as they may end its nodes.
+         * Further trials here would only count the crashes of other items.
+         */
+        final Set<Bytes> tooNew = new LinkedHashSet<>();
+
+        /**
+         * These wait for room, with their ticks. A crash loop runs them again only when the store
+         * has more: a handler that ends its node only at times would keep the loop going.
+         */
+        final Map<Bytes, Long> tooLarge = new LinkedHashMap<>();
+
+        long freeBytes;
+    }
+
     /** What is stored about the failure of an item in advance. */
     private enum Trial {
         NONE,
@@ -195,6 +213,14 @@ public final class Courier {
         /** Whether a crash now would take back the success of a retry, in a crash loop. */
         boolean followsRetry;
 
+        /** Whether all other entities wait for it, in a crash loop. */
+        boolean hasTurn;
+
+        /** Whether it waits for its own turn, which the others then wait for. */
+        boolean awaitsTurn;
+
+        Obstacles obstacles = new Obstacles();
+
         /** Whether it is among the {@link Trials} of its node. */
         boolean takesRoom;
 
@@ -224,11 +250,7 @@ public final class Courier {
     /** The entities that wait for room among the trials, with the failures of their items. */
     private final Map<String, Integer> withoutRoom = new LinkedHashMap<>();
 
-    /**
-     * The names of the items that wait for another release, by entity. They keep their failures, as
-     * they may end its nodes. Further trials here would only count the crashes of other items.
-     */
-    private final Map<String, Set<Bytes>> tooNew = new LinkedHashMap<>();
+    private final Map<String, Obstacles> obstacles = new LinkedHashMap<>();
 
     /** The appointments of visits that are repeated, the oldest first. */
     private final TreeSet<Appointment> repeated =
@@ -350,6 +372,7 @@ public final class Courier {
             cancel(first);
             withoutRoom.remove(first.id());
             Visit visit = new Visit(first.id(), Math.min(first.sinceMillis(), first.dueMillis()), first.pauses());
+            visit.obstacles = Objects.requireNonNullElse(obstacles.remove(visit.id), visit.obstacles);
             visits.put(visit.id, visit);
             placed.add(visit);
             effects.read(due(visit, EntityQuery.Due.NONE_HELD, nowMillis));
@@ -442,10 +465,16 @@ public final class Courier {
             visit.laterMillis = Math.min(visit.laterMillis, batch.nextMillis());
         }
         if (batch.caution() == EntityQuery.Caution.WAIT && !batch.items().isEmpty()) {
+            visit.awaitsTurn = batch.items().stream().anyMatch(Item::isTriedAlone);
             postpone(visit, ANOTHER_IS_TRIED, nowMillis);
             return;
         }
         visit.followsRetry |= batch.caution() == EntityQuery.Caution.TRY;
+        visit.hasTurn = batch.caution() == EntityQuery.Caution.TURN;
+        if (batch.freeBytes() > visit.obstacles.freeBytes || effects.lastingRevision() == NEVER) {
+            visit.obstacles.tooLarge.clear();
+        }
+        visit.obstacles.freeBytes = batch.freeBytes();
         Target entity = targets.apply(id);
         batch.items().forEach(item -> visit.items.add(effects.trials().corrected(entity, item)));
         Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
@@ -467,6 +496,11 @@ public final class Courier {
             keep(visit, nowMillis);
         } else if (item.isSkipped(startMillis, effects.rollbacks())) {
             write(visit, item.handled(startMillis - 1));
+        } else if (Objects.equals(
+                visit.obstacles.tooLarge.get(item.name()),
+                item.value().progress().tickMillis())) {
+            visit.heldDepth = item.value().source().depth();
+            postpone(visit, "its effect has found no room, and the store has no more since", nowMillis);
         } else if (isSuspect(visit, item)) {
             tryOut(visit, item, nowMillis);
         } else {
@@ -504,12 +538,8 @@ public final class Courier {
         return item.hasNoTryLeft()
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
                 || item.followsSkipped(startMillis)
-                || (visit.followsRetry && !isTooNew(visit, item));
-    }
-
-    private boolean isTooNew(Visit visit, Item item) {
-        Set<Bytes> names = tooNew.get(visit.id);
-        return names != null && names.contains(item.name());
+                || visit.hasTurn
+                || (visit.followsRetry && !visit.obstacles.tooNew.contains(item.name()));
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
@@ -641,16 +671,25 @@ public final class Courier {
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
             case FATAL -> postpone(visit, ending.why(), nowMillis);
             case POSTPONED -> {
-                if (ending.loss() != null && ending.loss().reason() == Reason.QUOTA) {
-                    visit.heldDepth = item.value().source().depth();
-                    // Its handler has returned, so the crashes that it has seen had other causes.
-                    visit.item = item.withFailures(0);
-                } else if (ending.loss() != null && ending.loss().reason() == Reason.UNSUPPORTED) {
+                Reason reason = ending.loss() == null ? null : ending.loss().reason();
+                if (reason == Reason.QUOTA) {
+                    lacksRoom(visit, item);
+                } else if (reason == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
-                    tooNew.computeIfAbsent(id, any -> new LinkedHashSet<>()).add(item.name());
+                    visit.obstacles.tooNew.add(item.name());
                 }
                 postponeUntried(visit, ending.why(), nowMillis);
             }
+        }
+    }
+
+    /** Its handler has returned, so all its failures are taken back, like that of a trial. */
+    private void lacksRoom(Visit visit, Item item) {
+        visit.heldDepth = item.value().source().depth();
+        visit.obstacles.tooLarge.put(item.name(), item.value().progress().tickMillis());
+        if (item.value().progress().failures() > 0) {
+            visit.item = item.withFailures(0);
+            visit.trial = Trial.OPEN;
         }
     }
 
@@ -668,7 +707,7 @@ public final class Courier {
         visit.hasProgressed = true;
         Item item = Objects.requireNonNull(visit.item);
         visit.hasPassedMessage |= !item.isReminder();
-        if (item.value().progress().failures() >= Item.TRIED_ALONE && effects.lastingRevision() != NEVER) {
+        if (item.isTriedAlone() && effects.lastingRevision() != NEVER) {
             // The next turn may be that of another entity.
             lookAgain(visit, nowMillis);
         } else {
@@ -750,13 +789,13 @@ public final class Courier {
         visits.remove(visit.id);
         placed.remove(visit);
         if (visit.mustRepeat) {
-            int pauses = visit.hasProgressed ? 0 : visit.pauses;
+            obstacles.put(visit.id, visit.obstacles);
+            int pauses = visit.hasProgressed ? 0 : visit.awaitsTurn ? Math.min(1, visit.pauses) : visit.pauses;
             // What is due now would only meet the same obstacle, unless the visit has got further.
             long next = visit.nextMillis > nowMillis || visit.hasProgressed ? visit.nextMillis : visit.laterMillis;
             long due = Math.max(nowMillis, Math.min(next, nowMillis + pauseMillis(pauses)));
             appoint(new Appointment(due, visit.id, visit.sinceMillis, pauses + 1));
-        } else {
-            tooNew.remove(visit.id);
+        } else if (visit.nextMillis != NEVER) {
             expect(visit.id, visit.nextMillis, nowMillis);
         }
         tick(nowMillis);

@@ -33,8 +33,8 @@ public final class EntityCodec {
 
     private static final List<Verdict> VERDICTS = List.of(Verdict.values());
 
-    private static final List<EntityQuery.Caution> CAUTIONS =
-            List.of(EntityQuery.Caution.NONE, EntityQuery.Caution.TRY, EntityQuery.Caution.WAIT);
+    private static final List<EntityQuery.Caution> CAUTIONS = List.of(
+            EntityQuery.Caution.NONE, EntityQuery.Caution.TRY, EntityQuery.Caution.WAIT, EntityQuery.Caution.TURN);
 
     private EntityCodec() {}
 
@@ -203,10 +203,10 @@ public final class EntityCodec {
         });
     }
 
-    static void writeBatch(Output out, List<Item> items, long nextMillis, EntityQuery.Caution caution) {
+    static void writeBatch(Output out, List<Item> items, long nextMillis, EntityQuery.Caution caution, long freeBytes) {
         out.i4(items.size());
         items.forEach(item -> item.value().write(out.key(item.name()).i8(item.revision())));
-        out.i8(nextMillis).u1(CAUTIONS.indexOf(caution));
+        out.i8(nextMillis).u1(CAUTIONS.indexOf(caution)).i8(freeBytes);
     }
 
     public static EntityQuery.Batch decodeBatch(byte[] answer) {
@@ -218,7 +218,8 @@ public final class EntityCodec {
                                 in.count(Limits.ENTRIES, "items"),
                                 item -> new Item(item.key(), item.i8(), Pending.read(item))),
                         in.i8(),
-                        caution(in.u1())));
+                        caution(in.u1()),
+                        in.i8()));
     }
 
     private static EntityQuery.Caution caution(int code) {

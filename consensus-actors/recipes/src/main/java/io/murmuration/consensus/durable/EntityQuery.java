@@ -53,8 +53,9 @@ public sealed interface EntityQuery {
      *
      * @param items in the order of their delivery
      * @param nextMillis when the first of the others is due; {@link Courier#NEVER} if there is none
+     * @param freeBytes of the whole store
      */
-    record Batch(long revision, List<Item> items, long nextMillis, Caution caution) {}
+    record Batch(long revision, List<Item> items, long nextMillis, Caution caution, long freeBytes) {}
 
     /** Says how a courier treats the items of a batch in a crash loop. */
     enum Caution {
@@ -62,7 +63,9 @@ public sealed interface EntityQuery {
         /** They are on trial, as a crash would take back the success of a retry. */
         TRY,
         /** They wait while another entity has an item in its last tries. */
-        WAIT
+        WAIT,
+        /** They are on trial while all other entities wait. */
+        TURN
     }
 
     /**

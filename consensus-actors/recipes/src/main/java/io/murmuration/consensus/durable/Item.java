@@ -101,6 +101,10 @@ public record Item(Bytes name, long revision, Pending value) {
         return new Step.Settlement(name, revision, next, null);
     }
 
+    boolean isTriedAlone() {
+        return value.progress().failures() >= TRIED_ALONE;
+    }
+
     boolean hasNoTryLeft() {
         return value.progress().failures() >= MAX_FAILURES;
     }

@@ -66,8 +66,8 @@ final class Suspects {
             turns.remove();
             savedRevision = 0;
         }
-        if (!turns.isEmpty() && !turns.element().key().startsWith(due.entity().pending())) {
-            return Caution.WAIT;
+        if (!turns.isEmpty()) {
+            return turns.element().key().startsWith(due.entity().pending()) ? Caution.TURN : Caution.WAIT;
         }
         return appliedNanos < retriedUntilNanos ? Caution.TRY : Caution.NONE;
     }

@@ -37,7 +37,7 @@ class CourierTest implements Courier.Effects {
                 progress, new Pending.Repetition(1_000, missed), "", new Payload(1, "", "", Bytes.of("tick")));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
         Item item = new Item(EntityKeys.reminder("r"), revision, reminder);
-        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
+        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, EntityQuery.Caution.NONE, 0), LATER);
     }
 
     private void inherit(long revision, Pending.Progress progress, MissedTicks missed) {
@@ -70,18 +70,56 @@ class CourierTest implements Courier.Effects {
         assertThat(written).containsExactly("4 failures", "delivered", "0 failures");
     }
 
-    @Test
-    void whatWaitsForAnotherReleaseKeepsItsFailuresAndIsTriedOnlyOnce() {
-        inherit(3);
-        courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
+    /** Lets the reminder wait for this reason, and returns what its next visit does. */
+    private List<String> visitAgain(Reason reason, int failures, EntityQuery.Caution caution, long freeBytes) {
+        courier.delivered("ann", Ending.postponed(Loss.dropped(reason, "it waits")), LATER);
         courier.written("ann", new EntityCommand.Result(9, EntityCommand.Verdict.DONE, 0), LATER);
-
+        written.clear();
         courier.tick(LATER + 1_000);
-        Pending reminder = new Pending(new Pending.Progress(5, 5, 3), null, "", new Payload(1, "", "", Bytes.EMPTY));
+        Pending reminder =
+                new Pending(new Pending.Progress(5, 5, failures), null, "", new Payload(1, "", "", Bytes.EMPTY));
         List<Item> again = List.of(new Item(EntityKeys.reminder("r"), 9, reminder));
-        courier.read("ann", new EntityQuery.Batch(9, again, Courier.NEVER, EntityQuery.Caution.TRY), LATER + 1_000);
+        courier.read("ann", new EntityQuery.Batch(9, again, Courier.NEVER, caution, freeBytes), LATER + 1_000);
+        return written;
+    }
 
-        assertThat(written).containsExactly("4 failures", "delivered", "3 failures", "delivered");
+    @ParameterizedTest
+    @CsvSource({"TRY, delivered", "TURN, 4 failures"})
+    void whatWaitsForAnotherReleaseIsTriedAgainOnlyInItsTurn(EntityQuery.Caution caution, String first) {
+        inherit(3);
+
+        assertThat(visitAgain(Reason.UNSUPPORTED, 3, caution, 0)).containsExactly(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, ''", "true, 1, delivered", "false, 0, delivered"})
+    void inACrashLoopWhatLacksRoomRunsAgainOnlyWhenThereIsMore(boolean isLoop, long freeBytes, String next) {
+        lastingRevision = isLoop ? 10 : Courier.NEVER;
+        inherit(0);
+
+        assertThat(String.join(", ", visitAgain(Reason.QUOTA, 0, EntityQuery.Caution.NONE, freeBytes)))
+                .isEqualTo(next);
+    }
+
+    @Test
+    void aRetryThatOnlyLacksRoomTakesTheFailuresOfItsHandlerBack() {
+        meet(9, new Pending.Progress(5, 5, 2), MissedTicks.LATEST);
+        courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.QUOTA, "the store is full")), LATER);
+
+        assertThat(written).containsExactly("delivered", "0 failures");
+    }
+
+    @Test
+    void whatWaitsForItsTurnLooksTwiceASecond() {
+        Pending suspect = new Pending(new Pending.Progress(0, 0, 3), null, "", new Payload(1, "", "", Bytes.EMPTY));
+        List<Item> items = List.of(new Item(EntityKeys.message(1), 3, suspect));
+        courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
+
+        for (long now = LATER; now < LATER + 5_000; now += 500) {
+            courier.read("ann", new EntityQuery.Batch(7, items, Courier.NEVER, EntityQuery.Caution.WAIT, 0), now);
+            assertThat(courier.nextMillis()).isLessThanOrEqualTo(now + 500);
+            courier.tick(now + 500);
+        }
     }
 
     @Test
@@ -128,7 +166,7 @@ class CourierTest implements Courier.Effects {
         Item message = new Item(EntityKeys.message(1), 11, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         lastingRevision = 10;
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, caution), LATER);
+        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, caution, 0), LATER);
 
         assertThat(String.join(", ", written)).isEqualTo(first);
     }
@@ -164,7 +202,8 @@ class CourierTest implements Courier.Effects {
     void remindersPassAMessageThatWaitsForAnotherRelease() {
         Item message = new Item(EntityKeys.message(1), 8, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
+        courier.read(
+                "ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE, 0), LATER);
         courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
@@ -176,7 +215,8 @@ class CourierTest implements Courier.Effects {
                 new Pending.Progress(0, 0, Item.MAX_FAILURES), null, "", new Payload(1, "", "", Bytes.EMPTY));
         Item message = new Item(EntityKeys.message(1), 8, spent);
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
+        courier.read(
+                "ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE, 0), LATER);
         courier.failed("ann", CoordinationException.refused(Reason.QUOTA, "the store is full"), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);

@@ -162,7 +162,9 @@ class TrialsTest {
             after(
                     1,
                     () -> courier.read(
-                            own, new EntityQuery.Batch(revision, items, Courier.NEVER, EntityQuery.Caution.NONE), now));
+                            own,
+                            new EntityQuery.Batch(revision, items, Courier.NEVER, EntityQuery.Caution.NONE, 0),
+                            now));
         }
 
         @Override

@@ -263,12 +263,12 @@ class StoreEntitiesTest {
         settle(guard, bob, 4);
         settle(guard, eve, 2);
         backedUp = store.revision();
-        assertThat(all).map(each -> inCrashLoop(each, 0)).containsExactly(WAIT, TRY, WAIT);
+        assertThat(all).map(each -> inCrashLoop(each, 0)).containsExactly(WAIT, Caution.TURN, WAIT);
 
         settle(guard, bob, 5);
         assertThat(inCrashLoop(ann, 100_000)).as("a turn waits for its backup").isEqualTo(WAIT);
         settle(guard, bob, 0);
-        assertThat(all).map(each -> inCrashLoop(each, 100_000)).containsExactly(TRY, WAIT, WAIT);
+        assertThat(all).map(each -> inCrashLoop(each, 100_000)).containsExactly(Caution.TURN, WAIT, WAIT);
 
         assertThat(inCrashLoop(eve, 129_999)).isEqualTo(WAIT);
         assertThat(inCrashLoop(eve, 130_000)).as("the turn has expired").isEqualTo(TRY);
