@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The node of a voter leaves: a learner that has caught up replaces it. A transient voter is
  *       removed, also if no other can take its place. A leader transfers its leadership first.
+ *   <li>The leader cannot use the arbiter, and another replica can: that becomes a voter, and
+ *       leads if the leader has never found the record. Meanwhile, only absent replicas are replaced.
  *   <li>There are more voters than configured: one becomes a learner, or is removed if it has been
  *       absent for too long.
  *   <li>A voter has left, is gone or was absent for too long: a learner replaces it in the same
@@ -108,11 +112,13 @@ public final class Autopilot {
     }
 
     private @Nullable Step step() {
-        if (onlyReplaces) {
-            Step replacing = replaceAbsent();
-            return replacing == null ? forget() : replacing;
+        Step step = onlyReplaces ? null : relieve();
+        ReplicaInfo better = onlyReplaces ? null : betterLeader();
+        if (onlyReplaces || better != null) {
+            step = step == null && better != null ? raise(better) : step;
+            step = step == null ? replaceAbsent() : step;
+            return step == null ? forget() : step;
         }
-        Step step = relieve();
         step = step == null ? shrink() : step;
         step = step == null ? replaceAbsent() : step;
         step = step == null ? replaceUnwanted() : step;
@@ -174,6 +180,35 @@ public final class Autopilot {
             }
         }
         return null;
+    }
+
+    /** Returns a replica that uses the arbiter, if the leader does not. Voters come first. */
+    private @Nullable ReplicaInfo betterLeader() {
+        ReplicaInfo leader = groupView.replica(groupView.leader());
+        if (leader == null || !leader.tenure().isTransient() || !leader.stays() || leader.usesArbiter()) {
+            return null;
+        }
+        return Stream.concat(voters.stream(), spares.stream())
+                .filter(each -> each.usesArbiter() && each.caughtUp() && each.mayVote() && each.stays())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Step raise(ReplicaInfo better) {
+        ReplicaInfo leader = Objects.requireNonNull(groupView.replica(groupView.leader()));
+        String why = ": it uses the arbiter, and " + leader.name() + " does not";
+        if (better.voter()) {
+            // A leader with a permit uses that up first, as the outage may be one for all.
+            return leader.tenure().findsRecord()
+                    ? null
+                    : because(new HandOver(better.replica()), better.name() + " becomes the leader" + why);
+        }
+        Reseat step = voters.stream()
+                .filter(each -> !each.equals(leader))
+                .min(Comparator.comparing(ReplicaInfo::caughtUp))
+                .map(each -> leave(better.replica(), each))
+                .orElse(new Reseat(better.replica(), 0, 0));
+        return isSafe(step) ? because(step, better.name() + " becomes a voter" + why) : null;
     }
 
     private @Nullable Step shrink() {

@@ -358,12 +358,16 @@ public final class HandoverCore {
         private void release(long now) {
             if (outcome != null) {
                 return;
-            } else if (now - untilNanos < 0 && !node.mayRelease()) {
-                node.after(PAUSE, this::release);
-                return;
             }
-            replicas.releaseStore();
-            leaveGroups(replicas, now);
+            if (node.mayRelease()) {
+                replicas.releaseStore();
+                leaveGroups(replicas, now);
+            } else if (now - untilNanos < 0) {
+                node.after(PAUSE, this::release);
+            } else {
+                node.notRelieved(replica.group(), "its heirs cannot use the arbiter, and no backup has its state");
+                end(Outcome.STAYS);
+            }
         }
 
         private void alone(long now) {

@@ -81,7 +81,12 @@ public record ReplicaInfo(
 
     /** Returns whether both nodes have read the same record, so that either can go on alone. */
     boolean sharesArbiter(ReplicaInfo other) {
-        return tenure.findsRecord() && tenure.arbiterMark() == other.tenure.arbiterMark();
+        long difference = tenure.arbiterMark() ^ other.tenure.arbiterMark();
+        return tenure.findsRecord() && (difference & ~NodeAdvertisement.ARBITER_AWAY) == 0;
+    }
+
+    boolean usesArbiter() {
+        return NodeAdvertisement.usesArbiter(tenure.arbiterMark());
     }
 
     boolean isAbsent() {

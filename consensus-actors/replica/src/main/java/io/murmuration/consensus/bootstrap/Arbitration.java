@@ -327,13 +327,13 @@ public final class Arbitration implements Permit {
 
     /**
      * Returns what this node tells the others about the record. The high byte says where it is, and
-     * the low one which it is, if the node finds it. With a lease, every member passes on that
+     * the low bits which it is, if the node finds it. With a lease, every member passes on that
      * there is one. So no newcomer with a folder that is not mounted creates a second (A-11).
      */
     public long mark() {
         ClusterRecord record = calls.record();
         if (record != null && isCurrent() && whyNoWrite.isEmpty()) {
-            return placeMark() << 8 | (1L + Math.floorMod(record.store, 0xff));
+            return placeMark() << 8 | (1L + Math.floorMod(record.store, 0x7f));
         }
         return settings.leaseMillis() > 0 && hadRecord() ? placeMark() << 8 : 0;
     }

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +48,6 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
         /** Returns whether it is a live transient node that stays, and may hold a replica. */
         public boolean isEligible() {
             return member.isLive() && advertisement.isTransient() && stage() == Stage.STAYING && mayVote(member);
-        }
-
-        private boolean findsRecord() {
-            return NodeAdvertisement.findsRecord(advertisement.arbiterMark());
         }
 
         /** Returns whether it belongs to that cluster, or to none yet. */
@@ -127,15 +125,15 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
     }
 
     /**
-     * Returns whether other nodes with a replica of that cluster find no record in their arbiter,
-     * and none stays that finds one.
+     * Returns whether the mark of another node with a replica of that cluster fails a test, and no
+     * such node stays whose mark passes it.
      */
-    public boolean hasOnlyHeirsWithoutRecord(long cluster) {
+    public boolean lacksHeirThat(LongPredicate test, long cluster) {
         List<Instance> heirs = instances.stream()
                 .filter(each -> !each.name().equals(self) && each.member().isLive() && each.holds(cluster))
                 .toList();
-        return heirs.stream().anyMatch(each -> !each.findsRecord())
-                && heirs.stream().noneMatch(each -> each.findsRecord() && each.isEligible());
+        Predicate<Instance> passes = each -> test.test(each.advertisement().arbiterMark());
+        return !heirs.stream().allMatch(passes) && heirs.stream().filter(passes).noneMatch(Instance::isEligible);
     }
 
     /** Returns whether a live member has a replica of that cluster. */

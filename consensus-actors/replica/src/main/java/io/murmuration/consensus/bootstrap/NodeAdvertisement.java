@@ -50,6 +50,9 @@ public record NodeAdvertisement(
     /** Maximum size of the whole text in bytes. */
     public static final int TEXT_BYTES_MAX = 124;
 
+    /** The bit of a mark that says that the last call to the arbiter has failed. */
+    public static final long ARBITER_AWAY = 0x80;
+
     /** Progress of a node's bootstrap. The letter is on the wire. */
     public enum State {
         /** Its data directory records no cluster. */
@@ -215,9 +218,14 @@ public record NodeAdvertisement(
                 disputes);
     }
 
-    /** Returns false also for a mark without its low byte, which only says that there is one. */
+    /** Returns false also for a mark without its low bits, which only says that there is one. */
     public static boolean findsRecord(long arbiterMark) {
-        return (arbiterMark & 0xff) != 0;
+        return (arbiterMark & (ARBITER_AWAY - 1)) != 0;
+    }
+
+    /** Returns whether the node has found the record, and its last call there has not failed. */
+    public static boolean usesArbiter(long arbiterMark) {
+        return findsRecord(arbiterMark) && (arbiterMark & ARBITER_AWAY) == 0;
     }
 
     /** Returns a copy with that mark of the arbiter's record. */

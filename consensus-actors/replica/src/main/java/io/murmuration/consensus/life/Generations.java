@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,18 +131,22 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     long mark() {
-        return core.mark();
+        long mark = core.mark();
+        boolean isAway = NodeAdvertisement.findsRecord(mark) && !core.problem().isEmpty() && !core.isSlow();
+        return isAway ? mark | NodeAdvertisement.ARBITER_AWAY : mark;
     }
 
-    /** Returns false while this node saves the store for heirs that find no record. */
+    /** Returns false while this node saves the store for heirs that cannot. */
     boolean mayRelease() {
         LocalReplicas replicas = life.replicas();
-        boolean works = NodeAdvertisement.findsRecord(mark()) && core.problem().isEmpty();
+        // An outage that all of them have is no reason to wait.
+        LongPredicate canSave =
+                NodeAdvertisement.usesArbiter(mark()) ? NodeAdvertisement::usesArbiter : NodeAdvertisement::findsRecord;
         return replicas == null
                 || store == null
-                || !works
-                || !Fleet.of(process.view()).hasOnlyHeirsWithoutRecord(life.cluster())
-                || replicas.mayClose(store);
+                || !NodeAdvertisement.findsRecord(mark())
+                || !Fleet.of(process.view()).lacksHeirThat(canSave, life.cluster())
+                || replicas.hasSaved(store);
     }
 
     String whyNotRecover() {

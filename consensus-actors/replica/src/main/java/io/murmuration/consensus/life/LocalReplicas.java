@@ -113,6 +113,11 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         return true;
     }
 
+    /** Returns whether the arbiter has their state. Otherwise they save it, or will try again. */
+    default boolean hasSaved(ReplicaFacts store) {
+        return true;
+    }
+
     /** Stops all replicas at once. */
     void abandon(Runnable then);
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.autopilot.ReplicaInfo.Tenure;
 import io.murmuration.consensus.autopilot.Step.HandOver;
 import io.murmuration.consensus.autopilot.Step.Reseat;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AutopilotPairTest {
 
     private static final long MARK = 5;
+    private static final long AWAY = MARK | NodeAdvertisement.ARBITER_AWAY;
 
     @Test
     void twoInstancesBecomeTwoVotersOnlyWithTheSameMark() {
@@ -32,8 +34,24 @@ class AutopilotPairTest {
     @Test
     void twoVotersWhoseMarksDifferBecomeOne() {
         assertThat(decide(3, voter(1, MARK), voter(2, 0)).step()).isEqualTo(new Reseat(0, 2, 0));
-        assertThat(decide(3, voter(1, 0), voter(2, MARK)).step()).isEqualTo(new Reseat(0, 2, 0));
         assertThat(decide(3, voter(1, MARK), voter(2, MARK + 1)).step()).isEqualTo(new Reseat(0, 2, 0));
+    }
+
+    @Test
+    void aLeaderThatFindsNoRecordGivesWayToAReplicaThatUsesTheArbiter() {
+        assertThat(decide(3, voter(1, 0), voter(2, MARK)).step()).isEqualTo(new HandOver(2));
+        assertThat(decide(1, voter(1, 0), learner(2, MARK)).step()).isEqualTo(new Reseat(2, 0, 0));
+        assertThat(decide(3, voter(1, 0), voter(2, 0), voter(3, 0), learner(4, MARK))
+                        .step())
+                .isEqualTo(new Reseat(4, 2, 0));
+        assertThat(decide(3, voter(1, 0), learner(2, AWAY)).step()).isNull();
+    }
+
+    @Test
+    void anOutageLeavesAPairAndItsLeaderAsTheyAre() {
+        assertThat(decide(3, voter(1, AWAY), voter(2, MARK)).step()).isNull();
+        assertThat(decide(3, voter(1, MARK), voter(2, AWAY)).step()).isNull();
+        assertThat(decide(3, voter(1, AWAY), voter(2, AWAY)).step()).isNull();
     }
 
     @Test

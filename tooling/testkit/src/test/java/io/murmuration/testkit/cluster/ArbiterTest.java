@@ -319,29 +319,6 @@ class ArbiterTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, false", "3, false", "3, true"})
-    void aRolloutToInstancesThatCannotUseTheArbiterLeavesEachWriteInABackup(int instances, boolean together)
-            throws IOException {
-        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1h")) {
-            List<Instance> former = List.copyOf(platform.start(instances, direct(true)));
-            breakMount();
-            platform.launch(instances, "");
-            platform.pass(A_WHILE);
-            assertThat(writes(platform, former.get(0), "kept")).isTrue();
-
-            if (together) {
-                platform.stop(former);
-            } else {
-                former.forEach(each -> platform.stop(List.of(each)));
-            }
-            platform.crash(platform.running);
-            mount(folder);
-
-            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("kept");
-        }
-    }
-
     @Test
     void withALeaseNewcomersThatFindAnEmptyMountPointCreateNoSecondRecord() throws IOException {
         try (Platform platform = platform(true, "")) {

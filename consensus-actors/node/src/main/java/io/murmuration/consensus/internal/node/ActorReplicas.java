@@ -273,6 +273,11 @@ record ActorReplicas(
     }
 
     @Override
+    public boolean hasSaved(ReplicaFacts store) {
+        return saver.hasSaved(store);
+    }
+
+    @Override
     public void abandon(Runnable then) {
         hosts.groups.wanted().forEach(node.pendingGroups::add);
         // The cluster may end while this node stops. Only a claim has asked for its logs.

@@ -91,6 +91,16 @@ final class StoreSaver {
         return false;
     }
 
+    boolean hasSaved(ReplicaFacts store) {
+        boolean isNew = !endOf(store).equals(end);
+        if (!isNew && saving.getNow(Saved.NOTHING) != Saved.NOTHING) {
+            return true;
+        } else if (isNew || timing.nowNanos() - retryNanos >= 0) {
+            save(endOf(store), false);
+        }
+        return false;
+    }
+
     /**
      * Tells a claimant where the log of the store ends, and gives it that store if it asks. A
      * replica whose disk is full or hangs saves it at once, as its groups may never open again.

@@ -1,0 +1,154 @@
+package io.murmuration.testkit.cluster;
+
+import static io.murmuration.testkit.cluster.ArbiterTest.read;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A rollout brings instances that cannot use the arbiter, as with a wrong password. */
+@Tag("cluster")
+@Tag("slow")
+class HeirsWithoutArbiterTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path top;
+
+    private Platform platform;
+
+    /** The old and the new instances reach one folder through links of their own. */
+    @BeforeEach
+    void open() throws IOException {
+        Files.createDirectory(top.resolve("folder"));
+        Files.createFile(top.resolve("nothing"));
+        link("old", "folder");
+        link("new", "nothing");
+        platform = new Platform("transient = on\nexpect = 1\nbackup.every = 1h\narbiter.url = \"" + top + "/old\"");
+    }
+
+    @AfterEach
+    void close() {
+        platform.close();
+    }
+
+    private void link(String name, String target) {
+        try {
+            Files.deleteIfExists(top.resolve(name));
+            Files.createSymbolicLink(top.resolve(name), top.resolve(target));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Instance> launch(int count, String link) {
+        List<Instance> launched =
+                platform.launch(count, "murmuration.consensus.arbiter.url = \"" + top + "/" + link + "\"");
+        platform.pass(A_WHILE);
+        return List.copyOf(launched);
+    }
+
+    private void put(Instance at, String value) {
+        platform.await(at.coordination.kv().put("key", value));
+    }
+
+    private String readAfterACrashOfAll() {
+        platform.crash(platform.running);
+        return read(platform, platform.start(1).get(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, false", "3, true"})
+    void theLastOldInstanceLeavesEachWriteInABackup(int instances, boolean together) {
+        List<Instance> old = launch(instances, "old");
+        launch(instances, "new");
+        put(old.get(0), "kept");
+
+        if (together) {
+            platform.stop(old);
+        } else {
+            old.forEach(each -> platform.stop(List.of(each)));
+        }
+
+        assertThat(readAfterACrashOfAll()).isEqualTo("kept");
+    }
+
+    @Test
+    void alsoIfItsHeirHasUsedTheArbiterAtFirst() {
+        List<Instance> old = launch(1, "old");
+        link("new", "folder");
+        launch(1, "new");
+        link("new", "nothing");
+        platform.pass(A_WHILE);
+        put(old.get(0), "kept");
+
+        platform.stop(old);
+
+        assertThat(readAfterACrashOfAll()).isEqualTo("kept");
+    }
+
+    @Test
+    void alsoIfItsOwnArbiterIsAwayForAMoment() {
+        List<Instance> old = launch(1, "old");
+        launch(1, "new");
+        put(old.get(0), "kept");
+        link("old", "nothing");
+        platform.pass(Duration.ofSeconds(6));
+
+        var unused = old.get(0).process.leave();
+        platform.pass(Duration.ofSeconds(8));
+        link("old", "folder");
+        platform.pass(A_WHILE);
+
+        assertThat(readAfterACrashOfAll()).isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void anOldInstanceThatStaysKeepsTheStoreServing(int leaving) {
+        List<Instance> old = launch(2, "old");
+        launch(2, "new");
+
+        platform.stop(List.of(old.get(leaving)));
+
+        put(old.get(1 - leaving), "next");
+        assertThat(read(platform, platform.running.get(1))).isEqualTo("next");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theFirstInstanceOfARollbackServesBesideThem(int instances) {
+        List<Instance> old = launch(1, "old");
+        put(old.get(0), "kept");
+        launch(instances, "new");
+        platform.stop(old);
+
+        assertThat(read(platform, launch(1, "old").get(0))).isEqualTo("kept");
+    }
+
+    @Test
+    void soDoesTheFirstWithANewPasswordBesideThreeVotersThatHaveLostTheirs() {
+        put(launch(3, "old").get(0), "kept");
+        link("old", "nothing");
+        link("new", "folder");
+
+        Instance next = launch(1, "new").get(0);
+        platform.pass(A_WHILE.multipliedBy(4));
+
+        assertThat(read(platform, next)).isEqualTo("kept");
+    }
+}
