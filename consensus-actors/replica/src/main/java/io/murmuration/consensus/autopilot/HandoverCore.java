@@ -25,7 +25,7 @@ public final class HandoverCore {
 
     /** What has become of the replica of the store. */
     public enum Outcome {
-        /** It is still in its group, as a voter or a learner. */
+        /** It is still in its group, as a voter or a learner, or its files may be needed. */
         STAYS,
         /** It was removed, or there was none. */
         OUT,
@@ -62,6 +62,9 @@ public final class HandoverCore {
         default boolean mayRelease() {
             return true;
         }
+
+        /** Tells the operator that {@link #mayRelease} has not come true in time. */
+        default void notSaved() {}
 
         /** The time limit has restarted, because an heir receives the state or voters change. */
         void extended();
@@ -146,6 +149,10 @@ public final class HandoverCore {
     private long untilNanos;
     private boolean awaited;
     private boolean hasToldOfStart;
+
+    /** Whether only heirs that cannot use the arbiter have the store, so that the files stay. */
+    private boolean isUnsaved;
+
     private int groups;
     private final Set<String> relievedGroups = new TreeSet<>();
 
@@ -184,6 +191,10 @@ public final class HandoverCore {
         }
     }
 
+    private void endOut() {
+        end(isUnsaved ? Outcome.STAYS : Outcome.OUT);
+    }
+
     private void leaveStore(long now) {
         if (outcome != null) {
             return;
@@ -219,7 +230,7 @@ public final class HandoverCore {
         List<Replica> others = replicas.others();
         groups = others.size();
         if (groups == 0) {
-            replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
+            replicas.parkGroups(relievedGroups, this::endOut);
         }
         others.forEach(each -> new Wait(replicas, each, false, now).look());
     }
@@ -349,25 +360,26 @@ public final class HandoverCore {
                 }
                 leftGroup();
             } else if (goal.isTransient() && departure.isRemoved()) {
-                release(now);
+                // The other half of the time is for the groups of applications.
+                release(now + Math.max(patienceNanos / 8, untilNanos - now - patienceNanos / 2), now);
             } else {
                 end(Outcome.STAYS);
             }
         }
 
-        private void release(long now) {
+        private void release(long latestNanos, long now) {
             if (outcome != null) {
                 return;
             }
-            if (node.mayRelease()) {
-                replicas.releaseStore();
-                leaveGroups(replicas, now);
-            } else if (now - untilNanos < 0) {
-                node.after(PAUSE, this::release);
-            } else {
-                node.notRelieved(replica.group(), "its heirs cannot use the arbiter, and no backup has its state");
-                end(Outcome.STAYS);
+            isUnsaved = !node.mayRelease();
+            if (isUnsaved && now - latestNanos < 0) {
+                node.after(PAUSE, later -> release(latestNanos, later));
+                return;
+            } else if (isUnsaved) {
+                node.notSaved();
             }
+            replicas.releaseStore();
+            leaveGroups(replicas, now);
         }
 
         private void alone(long now) {
@@ -397,7 +409,7 @@ public final class HandoverCore {
 
         private void leftGroup() {
             if (--groups == 0) {
-                replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
+                replicas.parkGroups(relievedGroups, HandoverCore.this::endOut);
             }
         }
     }

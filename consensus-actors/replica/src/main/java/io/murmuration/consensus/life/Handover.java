@@ -102,6 +102,13 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public void notSaved() {
+        process.log(
+                Level.ERROR,
+                "this node keeps its files, as no backup has the store and its heirs cannot use the arbiter");
+    }
+
+    @Override
     public void extended() {
         progress.run();
     }
