@@ -131,24 +131,6 @@ public final class Courier {
         int restarts;
     }
 
-    /** The items of an entity whose handlers have run here in vain, by their names. */
-    private static final class Obstacles {
-
-        /**
-         * These wait for another release. They keep their failures, as they may end its nodes.
-         * Further trials here would only count the crashes of other items.
-         */
-        final Set<Bytes> tooNew = new LinkedHashSet<>();
-
-        /**
-         * These wait for room, with their ticks. A crash loop runs them again only when the store
-         * has more: a handler that ends its node only at times would keep the loop going.
-         */
-        final Map<Bytes, Long> tooLarge = new LinkedHashMap<>();
-
-        long freeBytes;
-    }
-
     /** What is stored about the failure of an item in advance. */
     private enum Trial {
         NONE,
@@ -219,7 +201,8 @@ public final class Courier {
         /** Whether it waits for its own turn, which the others then wait for. */
         boolean awaitsTurn;
 
-        Obstacles obstacles = new Obstacles();
+        /** The names of its items that wait for another release. */
+        Set<Bytes> tooNew = new LinkedHashSet<>();
 
         /** Whether it is among the {@link Trials} of its node. */
         boolean takesRoom;
@@ -250,7 +233,11 @@ public final class Courier {
     /** The entities that wait for room among the trials, with the failures of their items. */
     private final Map<String, Integer> withoutRoom = new LinkedHashMap<>();
 
-    private final Map<String, Obstacles> obstacles = new LinkedHashMap<>();
+    /**
+     * The items that wait for another release between two visits. They keep their failures, as they
+     * may end its nodes. Trials out of their turn would only count the crashes of other items.
+     */
+    private final Map<String, Set<Bytes>> tooNew = new LinkedHashMap<>();
 
     /** The appointments of visits that are repeated, the oldest first. */
     private final TreeSet<Appointment> repeated =
@@ -372,7 +359,7 @@ public final class Courier {
             cancel(first);
             withoutRoom.remove(first.id());
             Visit visit = new Visit(first.id(), Math.min(first.sinceMillis(), first.dueMillis()), first.pauses());
-            visit.obstacles = Objects.requireNonNullElse(obstacles.remove(visit.id), visit.obstacles);
+            visit.tooNew = Objects.requireNonNullElse(tooNew.remove(visit.id), visit.tooNew);
             visits.put(visit.id, visit);
             placed.add(visit);
             effects.read(due(visit, EntityQuery.Due.NONE_HELD, nowMillis));
@@ -471,10 +458,6 @@ public final class Courier {
         }
         visit.followsRetry |= batch.caution() == EntityQuery.Caution.TRY;
         visit.hasTurn = batch.caution() == EntityQuery.Caution.TURN;
-        if (batch.freeBytes() > visit.obstacles.freeBytes || effects.lastingRevision() == NEVER) {
-            visit.obstacles.tooLarge.clear();
-        }
-        visit.obstacles.freeBytes = batch.freeBytes();
         Target entity = targets.apply(id);
         batch.items().forEach(item -> visit.items.add(effects.trials().corrected(entity, item)));
         Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
@@ -496,11 +479,6 @@ public final class Courier {
             keep(visit, nowMillis);
         } else if (item.isSkipped(startMillis, effects.rollbacks())) {
             write(visit, item.handled(startMillis - 1));
-        } else if (Objects.equals(
-                visit.obstacles.tooLarge.get(item.name()),
-                item.value().progress().tickMillis())) {
-            visit.heldDepth = item.value().source().depth();
-            postpone(visit, "its effect has found no room, and the store has no more since", nowMillis);
         } else if (isSuspect(visit, item)) {
             tryOut(visit, item, nowMillis);
         } else {
@@ -539,7 +517,7 @@ public final class Courier {
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
                 || item.followsSkipped(startMillis)
                 || visit.hasTurn
-                || (visit.followsRetry && !visit.obstacles.tooNew.contains(item.name()));
+                || (visit.followsRetry && !visit.tooNew.contains(item.name()));
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
@@ -676,7 +654,7 @@ public final class Courier {
                     lacksRoom(visit, item);
                 } else if (reason == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
-                    visit.obstacles.tooNew.add(item.name());
+                    visit.tooNew.add(item.name());
                 }
                 postponeUntried(visit, ending.why(), nowMillis);
             }
@@ -686,7 +664,6 @@ public final class Courier {
     /** Its handler has returned, so all its failures are taken back, like that of a trial. */
     private void lacksRoom(Visit visit, Item item) {
         visit.heldDepth = item.value().source().depth();
-        visit.obstacles.tooLarge.put(item.name(), item.value().progress().tickMillis());
         if (item.value().progress().failures() > 0) {
             visit.item = item.withFailures(0);
             visit.trial = Trial.OPEN;
@@ -789,7 +766,7 @@ public final class Courier {
         visits.remove(visit.id);
         placed.remove(visit);
         if (visit.mustRepeat) {
-            obstacles.put(visit.id, visit.obstacles);
+            tooNew.put(visit.id, visit.tooNew);
             int pauses = visit.hasProgressed ? 0 : visit.awaitsTurn ? Math.min(1, visit.pauses) : visit.pauses;
             // What is due now would only meet the same obstacle, unless the visit has got further.
             long next = visit.nextMillis > nowMillis || visit.hasProgressed ? visit.nextMillis : visit.laterMillis;

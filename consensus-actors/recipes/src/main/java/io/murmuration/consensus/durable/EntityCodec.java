@@ -203,10 +203,10 @@ public final class EntityCodec {
         });
     }
 
-    static void writeBatch(Output out, List<Item> items, long nextMillis, EntityQuery.Caution caution, long freeBytes) {
+    static void writeBatch(Output out, List<Item> items, long nextMillis, EntityQuery.Caution caution) {
         out.i4(items.size());
         items.forEach(item -> item.value().write(out.key(item.name()).i8(item.revision())));
-        out.i8(nextMillis).u1(CAUTIONS.indexOf(caution)).i8(freeBytes);
+        out.i8(nextMillis).u1(CAUTIONS.indexOf(caution));
     }
 
     public static EntityQuery.Batch decodeBatch(byte[] answer) {
@@ -218,8 +218,7 @@ public final class EntityCodec {
                                 in.count(Limits.ENTRIES, "items"),
                                 item -> new Item(item.key(), item.i8(), Pending.read(item))),
                         in.i8(),
-                        caution(in.u1()),
-                        in.i8()));
+                        caution(in.u1())));
     }
 
     private static EntityQuery.Caution caution(int code) {

@@ -53,9 +53,8 @@ public sealed interface EntityQuery {
      *
      * @param items in the order of their delivery
      * @param nextMillis when the first of the others is due; {@link Courier#NEVER} if there is none
-     * @param freeBytes of the whole store
      */
-    record Batch(long revision, List<Item> items, long nextMillis, Caution caution, long freeBytes) {}
+    record Batch(long revision, List<Item> items, long nextMillis, Caution caution) {}
 
     /** Says how a courier treats the items of a batch in a crash loop. */
     enum Caution {

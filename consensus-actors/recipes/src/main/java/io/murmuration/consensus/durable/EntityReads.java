@@ -43,7 +43,7 @@ final class EntityReads {
                             .read(EntityTable.all(load.entity().type())),
                     out -> EntityCodec.writeLoaded(out, load(load)));
         } else if (query instanceof EntityQuery.Due due) {
-            return reading(due.entity().type(), out -> due(due).write(out, caution(due), host.freeBytes()));
+            return reading(due.entity().type(), out -> due(due).write(out, caution(due)));
         } else if (query instanceof EntityQuery.Agenda agenda) {
             return reading(agenda.type(), out -> EntityCodec.writePage(out, page(agenda)));
         }
@@ -148,8 +148,8 @@ final class EntityReads {
             return items.add(item);
         }
 
-        void write(Output out, EntityQuery.Caution caution, long freeBytes) {
-            EntityCodec.writeBatch(out, items, nextMillis, caution, freeBytes);
+        void write(Output out, EntityQuery.Caution caution) {
+            EntityCodec.writeBatch(out, items, nextMillis, caution);
         }
     }
 

@@ -50,9 +50,6 @@ public final class EntityTable {
         long bytesOf(Bytes prefix);
 
         long quotaBytes();
-
-        /** Returns what the store's quota still admits; negative within its reserve. */
-        long freeBytes();
     }
 
     /** The id of a message is kept for so long, in log time. */

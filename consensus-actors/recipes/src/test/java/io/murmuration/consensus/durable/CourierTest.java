@@ -37,7 +37,7 @@ class CourierTest implements Courier.Effects {
                 progress, new Pending.Repetition(1_000, missed), "", new Payload(1, "", "", Bytes.of("tick")));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 5))), LATER);
         Item item = new Item(EntityKeys.reminder("r"), revision, reminder);
-        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, EntityQuery.Caution.NONE, 0), LATER);
+        courier.read("ann", new EntityQuery.Batch(7, List.of(item), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
     }
 
     private void inherit(long revision, Pending.Progress progress, MissedTicks missed) {
@@ -70,35 +70,19 @@ class CourierTest implements Courier.Effects {
         assertThat(written).containsExactly("4 failures", "delivered", "0 failures");
     }
 
-    /** Lets the reminder wait for this reason, and returns what its next visit does. */
-    private List<String> visitAgain(Reason reason, int failures, EntityQuery.Caution caution, long freeBytes) {
-        courier.delivered("ann", Ending.postponed(Loss.dropped(reason, "it waits")), LATER);
-        courier.written("ann", new EntityCommand.Result(9, EntityCommand.Verdict.DONE, 0), LATER);
-        written.clear();
-        courier.tick(LATER + 1_000);
-        Pending reminder =
-                new Pending(new Pending.Progress(5, 5, failures), null, "", new Payload(1, "", "", Bytes.EMPTY));
-        List<Item> again = List.of(new Item(EntityKeys.reminder("r"), 9, reminder));
-        courier.read("ann", new EntityQuery.Batch(9, again, Courier.NEVER, caution, freeBytes), LATER + 1_000);
-        return written;
-    }
-
     @ParameterizedTest
     @CsvSource({"TRY, delivered", "TURN, 4 failures"})
-    void whatWaitsForAnotherReleaseIsTriedAgainOnlyInItsTurn(EntityQuery.Caution caution, String first) {
+    void whatWaitsForAnotherReleaseIsTriedAgainOnlyInItsTurn(EntityQuery.Caution caution, String next) {
         inherit(3);
+        courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
+        courier.written("ann", new EntityCommand.Result(9, EntityCommand.Verdict.DONE, 0), LATER);
 
-        assertThat(visitAgain(Reason.UNSUPPORTED, 3, caution, 0)).containsExactly(first);
-    }
+        courier.tick(LATER + 1_000);
+        Pending reminder = new Pending(new Pending.Progress(5, 5, 3), null, "", new Payload(1, "", "", Bytes.EMPTY));
+        List<Item> again = List.of(new Item(EntityKeys.reminder("r"), 9, reminder));
+        courier.read("ann", new EntityQuery.Batch(9, again, Courier.NEVER, caution), LATER + 1_000);
 
-    @ParameterizedTest
-    @CsvSource({"true, 0, ''", "true, 1, delivered", "false, 0, delivered"})
-    void inACrashLoopWhatLacksRoomRunsAgainOnlyWhenThereIsMore(boolean isLoop, long freeBytes, String next) {
-        lastingRevision = isLoop ? 10 : Courier.NEVER;
-        inherit(0);
-
-        assertThat(String.join(", ", visitAgain(Reason.QUOTA, 0, EntityQuery.Caution.NONE, freeBytes)))
-                .isEqualTo(next);
+        assertThat(written).containsExactly("4 failures", "delivered", "3 failures", next);
     }
 
     @Test
@@ -116,7 +100,7 @@ class CourierTest implements Courier.Effects {
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
 
         for (long now = LATER; now < LATER + 5_000; now += 500) {
-            courier.read("ann", new EntityQuery.Batch(7, items, Courier.NEVER, EntityQuery.Caution.WAIT, 0), now);
+            courier.read("ann", new EntityQuery.Batch(7, items, Courier.NEVER, EntityQuery.Caution.WAIT), now);
             assertThat(courier.nextMillis()).isLessThanOrEqualTo(now + 500);
             courier.tick(now + 500);
         }
@@ -166,7 +150,7 @@ class CourierTest implements Courier.Effects {
         Item message = new Item(EntityKeys.message(1), 11, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         lastingRevision = 10;
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, caution, 0), LATER);
+        courier.read("ann", new EntityQuery.Batch(11, List.of(message), Courier.NEVER, caution), LATER);
 
         assertThat(String.join(", ", written)).isEqualTo(first);
     }
@@ -202,8 +186,7 @@ class CourierTest implements Courier.Effects {
     void remindersPassAMessageThatWaitsForAnotherRelease() {
         Item message = new Item(EntityKeys.message(1), 8, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read(
-                "ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE, 0), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
         courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
@@ -215,8 +198,7 @@ class CourierTest implements Courier.Effects {
                 new Pending.Progress(0, 0, Item.MAX_FAILURES), null, "", new Payload(1, "", "", Bytes.EMPTY));
         Item message = new Item(EntityKeys.message(1), 8, spent);
         courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
-        courier.read(
-                "ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE, 0), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER, EntityQuery.Caution.NONE), LATER);
         courier.failed("ann", CoordinationException.refused(Reason.QUOTA, "the store is full"), LATER);
 
         assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);

@@ -162,9 +162,7 @@ class TrialsTest {
             after(
                     1,
                     () -> courier.read(
-                            own,
-                            new EntityQuery.Batch(revision, items, Courier.NEVER, EntityQuery.Caution.NONE, 0),
-                            now));
+                            own, new EntityQuery.Batch(revision, items, Courier.NEVER, EntityQuery.Caution.NONE), now));
         }
 
         @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The node of a voter leaves: a learner that has caught up replaces it. A transient voter is
  *       removed, also if no other can take its place. A leader transfers its leadership first.
  *   <li>The leader cannot use the arbiter, and another replica can: that becomes a voter, and
- *       leads if the leader has never found the record. Meanwhile, only absent replicas are replaced.
+ *       leads if the leader has never found the record. Only absent ones are replaced meanwhile.
  *   <li>There are more voters than configured: one becomes a learner, or is removed if it has been
  *       absent for too long.
  *   <li>A voter has left, is gone or was absent for too long: a learner replaces it in the same

@@ -22,9 +22,4 @@ record EntityHost(RecipeKeys keys, LockTable locks) implements EntityTable.Host 
     public long quotaBytes() {
         return keys.keys().bounds().quotaBytes();
     }
-
-    @Override
-    public long freeBytes() {
-        return quotaBytes() - keys.keys().liveBytes();
-    }
 }
