@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
- * Reminders pass it too, and one that waits for a retry, for its trial or for another release.
+ * Reminders pass it too, and one that waits for a retry, for its trial or for another release. The
+ * item keeps its {@link Shortage}, and comes again by a trial that the store admits only with room.
  *
  * <p>Pure and single-threaded; times are those of the wall clock.
  */
@@ -281,7 +282,11 @@ public final class Courier {
                 changed(visit, change, changed.revision());
             }
             if (!change.isDelete()) {
-                expect(id, Pending.decode(change.entry().value()).dueMillis(nowMillis), nowMillis);
+                Pending value = Pending.decode(change.entry().value());
+                // Its own note of a shortage must not end the pause of an entity.
+                if (value.progress().shortage().sinceMillis() == 0 || (visit == null && !byId.containsKey(id))) {
+                    expect(id, value.dueMillis(nowMillis), nowMillis);
+                }
             } else if (byId.containsKey(id) || kept.containsKey(id) || (visit != null && visit.revision == 0)) {
                 // The appointment may have been that of a reminder which is cancelled.
                 expect(id, nowMillis, nowMillis);
@@ -514,6 +519,7 @@ public final class Courier {
         boolean mayHaveBegun = item.isReminder() || !visit.hasPassedMessage || visit.isCareful;
         boolean wasDue = progress.dueMillis() <= startMillis && mayHaveBegun;
         return item.hasNoTryLeft()
+                || item.shortage().sinceMillis() != 0
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
                 || item.followsSkipped(startMillis)
                 || visit.hasTurn
@@ -651,7 +657,7 @@ public final class Courier {
             case POSTPONED -> {
                 Reason reason = ending.loss() == null ? null : ending.loss().reason();
                 if (reason == Reason.QUOTA) {
-                    lacksRoom(visit, item);
+                    lacksRoom(visit, item, ending.shortage(), nowMillis);
                 } else if (reason == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
                     visit.tooNew.add(item.name());
@@ -662,10 +668,11 @@ public final class Courier {
     }
 
     /** Its handler has returned, so all its failures are taken back, like that of a trial. */
-    private void lacksRoom(Visit visit, Item item) {
+    private void lacksRoom(Visit visit, Item item, Shortage shortage, long nowMillis) {
         visit.heldDepth = item.value().source().depth();
-        if (item.value().progress().failures() > 0) {
-            visit.item = item.withFailures(0);
+        if (shortage.needsRoom() || item.value().progress().failures() > 0) {
+            visit.item =
+                    item.with(0, shortage.needsRoom() ? shortage.after(item.shortage(), nowMillis) : Shortage.NONE);
             visit.trial = Trial.OPEN;
         }
     }
@@ -736,9 +743,14 @@ public final class Courier {
     /** The read or the write for an entity has failed. */
     public void failed(String id, CoordinationException why, long nowMillis) {
         Visit visit = visitOf(id);
-        if (why.reason() == Reason.QUOTA) {
+        Item item = visit.item;
+        if (why.reason() == Reason.QUOTA && item != null && visit.trial == Trial.OPENING) {
+            visit.heldDepth = item.value().source().depth();
+            settleTrial(visit);
+            postpone(visit, String.valueOf(why.getMessage()), nowMillis);
+        } else if (why.reason() == Reason.QUOTA) {
             // There is no room to set its item aside.
-            visit.heldDepth = Pending.Source.DEEPEST;
+            visit.heldDepth = visit.trial == Trial.CLOSING ? visit.heldDepth : Pending.Source.DEEPEST;
             postponeUntried(visit, String.valueOf(why.getMessage()), nowMillis);
         } else {
             postpone(visit, String.valueOf(why.getMessage()), nowMillis);

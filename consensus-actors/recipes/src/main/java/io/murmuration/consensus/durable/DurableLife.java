@@ -79,7 +79,9 @@ public final class DurableLife<C> {
         LOADING,
         /** The command is decided, and changes nothing. */
         CONFIRMING,
-        WRITING
+        WRITING,
+        /** The effect of a reminder or a stored message has found no room. */
+        MEASURING
     }
 
     private static final int MAX_DECISIONS = 4;
@@ -149,7 +151,7 @@ public final class DurableLife<C> {
     private void load(Phase then) {
         phase = then;
         askedArrivals = effects.arrivals();
-        effects.load(new EntityQuery.Load(entity, guard, revision, current().toCheck()));
+        effects.load(new EntityQuery.Load(entity, guard, revision, current().toCheck(), null));
     }
 
     public void loaded(EntityQuery.Loaded loaded) {
@@ -158,6 +160,8 @@ public final class DurableLife<C> {
             fenced();
         } else if (verdict == Verdict.GONE) {
             end(Ending.GONE);
+        } else if (phase == Phase.MEASURING) {
+            end(new Ending(confirmed.kind(), confirmed.loss(), loaded.shortage()));
         } else {
             confirmedArrivals = askedArrivals;
             state = verdict == Verdict.STALE ? loaded.state() : state;
@@ -226,7 +230,9 @@ public final class DurableLife<C> {
 
     /** The read or the write has failed. */
     public void failed(CoordinationException why) {
-        if (phase != Phase.WRITING) {
+        if (phase == Phase.MEASURING) {
+            end(confirmed);
+        } else if (phase != Phase.WRITING) {
             end(Ending.postponed(Loss.dropped(why.reason(), "its state cannot be read: " + why.getMessage())));
         } else if (why.outcome() != Outcome.NOT_DONE) {
             // No later command may be answered from a state that this write has replaced.
@@ -234,7 +240,14 @@ public final class DurableLife<C> {
             end(Ending.postponed(Loss.unknown(why.reason(), "it may have been saved or not: " + why.getMessage())));
         } else {
             Loss loss = Loss.dropped(why.reason(), "nothing was saved: " + why.getMessage());
-            end(why.reason() == Reason.TOO_LARGE ? Ending.failed(loss) : Ending.postponed(loss));
+            confirmed = why.reason() == Reason.TOO_LARGE ? Ending.failed(loss) : Ending.postponed(loss);
+            if (current().settlement() == null || loss.reason() != Reason.QUOTA) {
+                end(confirmed);
+            } else {
+                phase = Phase.MEASURING;
+                effects.load(
+                        new EntityQuery.Load(entity, guard, revision, current().settlement(), change));
+            }
         }
     }
 

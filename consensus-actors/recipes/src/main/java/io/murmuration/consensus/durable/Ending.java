@@ -8,8 +8,13 @@ import org.jspecify.annotations.Nullable;
  * How a command of an entity has ended.
  *
  * @param loss what its sender is told; null if it has taken effect
+ * @param shortage of the effect of a reminder or a stored message
  */
-public record Ending(Kind kind, @Nullable Loss loss) {
+public record Ending(Kind kind, @Nullable Loss loss, Shortage shortage) {
+
+    public Ending(Kind kind, @Nullable Loss loss) {
+        this(kind, loss, Shortage.NONE);
+    }
 
     /** The consequence for a reminder or a stored message. */
     public enum Kind {

@@ -63,6 +63,7 @@ public final class EntityCodec {
             if (query instanceof EntityQuery.Load load) {
                 load.entity().write(out.u1(LOAD)).guards(List.of(load.guard())).i8(load.knownRevision());
                 optional(out, load.item(), item -> write(out, item));
+                optional(out, load.refused(), change -> write(out, change));
             } else if (query instanceof EntityQuery.Due due) {
                 due.entity()
                         .write(out.u1(DUE))
@@ -92,6 +93,7 @@ public final class EntityCodec {
         out.key(settlement.name()).i8(settlement.revision());
         optional(out, settlement.next(), next -> next.write(out));
         optional(out, settlement.error(), out::text);
+        out.flag(settlement.needsRoom());
     }
 
     private static void write(Output out, Step.Change change) {
@@ -138,7 +140,9 @@ public final class EntityCodec {
     static EntityQuery readQuery(Input in) {
         int kind = in.u1();
         EntityQuery query = switch (kind) {
-            case LOAD -> new EntityQuery.Load(Target.read(in), guard(in), in.i8(), settlement(in));
+            case LOAD ->
+                new EntityQuery.Load(
+                        Target.read(in), guard(in), in.i8(), settlement(in), in.flag() ? change(in) : null);
             case DUE -> new EntityQuery.Due(Target.read(in), in.i8(), in.i4(), in.i8());
             case AGENDA ->
                 new EntityQuery.Agenda(Target.readType(in), in.u2(), Target.readName(in, EntityKeys.ID_BYTES), in.i8());
@@ -162,7 +166,11 @@ public final class EntityCodec {
     private static Step.@Nullable Settlement settlement(Input in) {
         return in.flag()
                 ? new Step.Settlement(
-                        in.key(), in.i8(), in.flag() ? Pending.Progress.read(in) : null, in.flag() ? in.name() : null)
+                        in.key(),
+                        in.i8(),
+                        in.flag() ? Pending.Progress.read(in) : null,
+                        in.flag() ? in.name() : null,
+                        in.flag())
                 : null;
     }
 
@@ -194,12 +202,14 @@ public final class EntityCodec {
 
     static void writeLoaded(Output out, EntityQuery.Loaded loaded) {
         optional(out.u1(VERDICTS.indexOf(loaded.verdict())).i8(loaded.stateRevision()), loaded.state(), out::value);
+        loaded.shortage().write(out);
     }
 
     public static EntityQuery.Loaded decodeLoaded(byte[] answer) {
         return StoreFormat.decode(answer, in -> {
             in.i8();
-            return new EntityQuery.Loaded(in.oneOf(VERDICTS, "verdict"), in.i8(), in.flag() ? in.value() : null);
+            return new EntityQuery.Loaded(
+                    in.oneOf(VERDICTS, "verdict"), in.i8(), in.flag() ? in.value() : null, Shortage.read(in));
         });
     }
 

@@ -13,8 +13,14 @@ public sealed interface EntityQuery {
      *
      * @param knownRevision of the state, which is then left out; {@link Step#ANY} = none is known
      * @param item that the entity is about to handle; null if that need not be checked
+     * @param refused the effect of that item, to measure it; null unless it has found no room
      */
-    record Load(Target entity, Compare guard, long knownRevision, Step.@Nullable Settlement item)
+    record Load(
+            Target entity,
+            Compare guard,
+            long knownRevision,
+            Step.@Nullable Settlement item,
+            Step.@Nullable Change refused)
             implements EntityQuery {}
 
     /**
@@ -22,11 +28,18 @@ public sealed interface EntityQuery {
      *
      * @param verdict {@code STALE} if the state is not the known one
      * @param state null if there is none, or the verdict is another
+     * @param shortage of the refused effect, without any times
      */
     record Loaded(
             EntityCommand.Verdict verdict,
             long stateRevision,
-            @Nullable Bytes state) {}
+            @Nullable Bytes state,
+            Shortage shortage) {
+
+        public Loaded(EntityCommand.Verdict verdict, long stateRevision, @Nullable Bytes state) {
+            this(verdict, stateRevision, state, Shortage.NONE);
+        }
+    }
 
     /**
      * Reads the first reminders and messages of an entity that are due.

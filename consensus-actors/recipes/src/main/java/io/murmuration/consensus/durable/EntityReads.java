@@ -60,6 +60,11 @@ final class EntityReads {
         Verdict verdict = table.check(entity, load.guard(), load.item());
         KeyValue state = keys.get(entity.keys().state(entity.id()));
         long revision = state == null ? 0 : state.modRevision();
+        Step.Change refused = load.refused();
+        if (refused != null) {
+            Step step = new Step(entity, load.guard(), load.knownRevision(), load.item(), refused);
+            return new EntityQuery.Loaded(verdict, revision, null, table.measure(step));
+        }
         return verdict != Verdict.DONE || revision == load.knownRevision()
                 ? new EntityQuery.Loaded(verdict, revision, null)
                 : new EntityQuery.Loaded(Verdict.STALE, revision, state == null ? null : state.value());
@@ -73,7 +78,7 @@ final class EntityReads {
         Bytes prefix = due.entity().pending();
         Collected batch = new Collected(due.nowMillis());
         List<Item> sorted = new ArrayList<>();
-        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> sorted.add(item(prefix, entry)));
+        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> sorted.add(item(due, prefix, entry)));
         sorted.sort(Comparator.comparingLong(batch::dueMillis));
         ArrayDeque<Item> reminders = new ArrayDeque<>(sorted);
         Set<Long> held = new TreeSet<>();
@@ -86,7 +91,7 @@ final class EntityReads {
             while (!reminders.isEmpty() && batch.dueMillis(reminders.element()) <= source.sentMillis()) {
                 batch.addReminder(reminders.remove());
             }
-            Item message = item(prefix, entry);
+            Item message = item(due, prefix, entry);
             boolean isAdded = batch.addMessage(message);
             if (!isAdded && batch.dueMillis(message) <= due.nowMillis()) {
                 // The batch is full, and the next one begins with this message.
@@ -102,9 +107,20 @@ final class EntityReads {
         return due.lastingRevision() == Courier.NEVER ? EntityQuery.Caution.NONE : table.suspects.cautionFor(due);
     }
 
-    private static Item item(Bytes prefix, KeyValue entry) {
+    private Item item(EntityQuery.Due due, Bytes prefix, KeyValue entry) {
         Bytes name = EntityKeys.part(entry.key(), prefix.size(), entry.key().size());
-        return new Item(name, entry.modRevision(), Pending.decode(entry.value()));
+        Item item = new Item(name, entry.modRevision(), Pending.decode(entry.value()));
+        if (!item.shortage().needsRoom()) {
+            return item;
+        }
+        KeyValue state = keys.get(due.entity().keys().state(due.entity().id()));
+        Pending.Repetition repetition = item.value().repetition();
+        Shortage now = item.shortage()
+                .at(
+                        due.nowMillis(),
+                        state == null ? 0 : state.modRevision(),
+                        repetition == null ? Long.MAX_VALUE : repetition.periodMillis());
+        return item.with(item.value().progress().failures(), now);
     }
 
     private static final class Collected {

@@ -144,6 +144,20 @@ public final class EntityTable {
                 : Verdict.GONE;
     }
 
+    /** Returns the room that a step takes. */
+    Shortage measure(Step step) {
+        Changes changes = new Changes(0);
+        changes.plan(step);
+        return new Shortage(
+                Math.toIntExact(changes.heapBytes),
+                Math.toIntExact(changes.addedBytes()),
+                Math.toIntExact(changes.shareOf(step.entity().keys()).addedBytes),
+                changes.isTick,
+                step.stateRevision(),
+                0,
+                0);
+    }
+
     /** Returns -1 for a key that does not exist. */
     private long revisionOf(Bytes key) {
         KeyValue entry = keys.get(key);
@@ -255,6 +269,10 @@ public final class EntityTable {
         private final List<EntityKeys> withIds = new ArrayList<>();
         private long heapBytes;
         private long putBytes;
+
+        /** What an effect that it stands for would add to other types. */
+        private long otherBytes;
+
         private int count;
 
         /** Whether it moves a message out of the way, or back. No quota holds that up. */
@@ -333,6 +351,28 @@ public final class EntityTable {
                                     entity.pending().concat(step.settlement().name()), Optional.empty())
                             .isEmpty();
             isTick = step.settlement() != null && !settles;
+            if (step.settlement() != null
+                    && step.settlement().needsRoom()
+                    && step.settlement().next() != null) {
+                standFor(type, step.settlement().next().shortage());
+            }
+        }
+
+        /** Counts the bytes of an effect, so that each limit treats this like that effect. */
+        private void standFor(EntityKeys type, Shortage effect) {
+            heapBytes += Math.max(0, effect.heapBytes());
+            shareOf(type).addedBytes += Math.max(0, effect.typeBytes());
+            otherBytes = Math.max(0, effect.storeBytes()) - Math.max(0, effect.typeBytes());
+            isTick = effect.isTick();
+            settles = !isTick;
+        }
+
+        long addedBytes() {
+            long added = otherBytes;
+            for (Share share : shares.values()) {
+                added += share.addedBytes;
+            }
+            return added;
         }
 
         private void settle(Target entity, Step.Settlement settlement) {
@@ -524,14 +564,12 @@ public final class EntityTable {
         }
 
         void apply() {
-            long added = 0;
             for (Map.Entry<EntityKeys, Share> each : shares.entrySet()) {
                 if (exceeds(each.getKey(), each.getValue())) {
                     throw full(each.getKey(), each.getValue());
                 }
-                added += each.getValue().addedBytes;
             }
-            keys.reserve(0, added);
+            keys.reserve(0, addedBytes());
             values.forEach((key, value) -> value.ifPresentOrElse(set -> keys.put(key, set, 0), () -> keys.delete(key)));
             long number = numbered.isEmpty() ? 0 : keys.numberItems(numbered.size());
             for (int i = 0; i < numbered.size(); i++) {

@@ -79,17 +79,29 @@ public record Item(Bytes name, long revision, Pending value) {
 
     /**
      * Returns what becomes of it before a delivery that its node may not survive: it counts as
-     * failed until something else is known.
+     * failed until something else is known. The store refuses that while it has no room for the
+     * effect.
      */
     Step.Settlement tried() {
         Pending.Progress before = value.progress();
-        return with(new Pending.Progress(before.dueMillis(), before.tickMillis(), before.failures() + 1));
+        return new Step.Settlement(
+                name,
+                revision,
+                before.with(before.failures() + 1, shortage()),
+                null,
+                shortage().needsRoom());
+    }
+
+    Shortage shortage() {
+        return value.progress().shortage();
     }
 
     Item withFailures(int failures) {
-        Pending.Progress before = value.progress();
-        Pending.Progress next = new Pending.Progress(before.dueMillis(), before.tickMillis(), failures);
-        return new Item(name, revision, value.with(next, value.error()));
+        return with(failures, shortage());
+    }
+
+    Item with(int failures, Shortage shortage) {
+        return new Item(name, revision, value.with(value.progress().with(failures, shortage), value.error()));
     }
 
     /** Takes that back. */

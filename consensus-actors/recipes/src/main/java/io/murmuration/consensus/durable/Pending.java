@@ -62,7 +62,15 @@ public record Pending(
      * @param dueMillis when it is delivered next
      * @param tickMillis when it was due first, or for this tick of a repeated reminder
      */
-    public record Progress(long dueMillis, long tickMillis, int failures) {
+    public record Progress(long dueMillis, long tickMillis, int failures, Shortage shortage) {
+
+        public Progress(long dueMillis, long tickMillis, int failures) {
+            this(dueMillis, tickMillis, failures, Shortage.NONE);
+        }
+
+        Progress with(int nextFailures, Shortage next) {
+            return new Progress(dueMillis, tickMillis, nextFailures, next);
+        }
 
         static Progress at(long millis) {
             return new Progress(millis, millis, 0);
@@ -74,11 +82,11 @@ public record Pending(
         }
 
         static Progress read(Input in) {
-            return new Progress(in.i8(), in.i8(), in.u1());
+            return new Progress(in.i8(), in.i8(), in.u1(), Shortage.read(in));
         }
 
         Output write(Output out) {
-            return out.i8(dueMillis).i8(tickMillis).u1(failures);
+            return shortage.write(out.i8(dueMillis).i8(tickMillis).u1(failures));
         }
     }
 

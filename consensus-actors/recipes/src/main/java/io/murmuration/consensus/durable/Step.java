@@ -52,12 +52,18 @@ public record Step(
      *
      * @param next its new times
      * @param error with which it is set aside
+     * @param needsRoom whether the step is refused like the effect whose shortage {@code next} has
      */
     public record Settlement(
             Bytes name,
             long revision,
             Pending.@Nullable Progress next,
-            @Nullable String error) {
+            @Nullable String error,
+            boolean needsRoom) {
+
+        public Settlement(Bytes name, long revision, Pending.@Nullable Progress next, @Nullable String error) {
+            this(name, revision, next, error, false);
+        }
 
         public boolean isOfReminder() {
             return name.startsWith(EntityKeys.REMINDER);

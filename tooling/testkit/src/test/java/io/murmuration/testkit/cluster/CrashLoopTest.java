@@ -8,6 +8,8 @@ import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.membership.WireMessage;
 import io.murmuration.testkit.cluster.Platform.Instance;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,9 @@ class CrashLoopTest {
 
     /** Takes more than half of a small quota. Its reminder sets itself again, and so obeys that. */
     private static final String LARGE = "large";
+
+    /** Takes more than the reserve of a small store, and ends its process at every third run. */
+    private static final String FICKLE = "fickle";
 
     sealed interface Command extends WireMessage {}
 
@@ -64,10 +70,15 @@ class CrashLoopTest {
 
     private Duration downtime = Duration.ZERO;
     private long quota = 1 << 20;
+    private final AtomicInteger fickleRuns = new AtomicInteger();
 
     private Platform platform() {
-        return new Platform(
-                "transient = on\nexpect = 1\nbackup { every = 1h, keep = 2 }\narbiter.url = \"" + folder + "\"");
+        return platform("");
+    }
+
+    private Platform platform(String more) {
+        return new Platform("transient = on\nexpect = 1\nbackup { every = 1h, keep = 2 }\narbiter.url = \"" + folder
+                + "\"\n" + more);
     }
 
     private EntityType<Command> type(Instance at) {
@@ -109,12 +120,12 @@ class CrashLoopTest {
         } else if (text.equals(LARGE)) {
             return Effect.save(new Notes(notes.texts() + text + " ".repeat(12_000)))
                     .remind("r", Duration.ofDays(1), new Note(""));
-        } else if (text.equals(FATAL)) {
+        } else if (text.equals(FATAL) || (text.equals(FICKLE) && fickleRuns.incrementAndGet() % 3 == 0)) {
             // Nothing leaves the process from here on.
             at.process.pause();
             doomed.add(at);
         }
-        return Effect.save(new Notes(notes.texts() + text));
+        return Effect.save(new Notes(notes.texts() + text + (text.equals(FICKLE) ? " ".repeat(300_000) : "")));
     }
 
     /** Leaves a final backup in which these texts are overdue for ann, and one for bob. */
@@ -239,6 +250,41 @@ class CrashLoopTest {
             assertThat(waiting)
                     .allSatisfy(id -> assertThat(notesOf(platform, id).strip()).isEqualTo(LARGE));
         }
+    }
+
+    @Test
+    void whatWaitsForRoomAndCrashesAtTimesRunsAgainOnlyWithThatRoom() {
+        try (Platform platform = platform("store.quota = 4MiB")) {
+            Instance first = platform.start(1).get(0);
+            Entities<Command> elsewhere =
+                    first.coordination.entities(type(first).withTag("no", "node"));
+            List<String> waiting = List.of("w1", "w2");
+            waiting.forEach(id -> platform.await(elsewhere.entity(id).send(new Note(FICKLE))));
+            for (int i = 0; isStored(platform, "fill/" + i); i++) {
+                assertThat(i).isLessThan(100);
+            }
+            platform.stop(platform.running);
+
+            assertThat(outlast(platform, 1)).isZero();
+            platform.stop(platform.running);
+            assertThat(outlast(platform, 1)).isZero();
+            assertThat(fickleRuns).hasValue(2);
+
+            fickleRuns.set(0);
+            platform.await(platform.running.get(0).coordination.kv().delete(KeyRange.prefix(Bytes.of("fill/"))));
+            assertThat(outlast(platform, 1, 3)).isZero();
+            assertThat(waiting)
+                    .allSatisfy(id -> assertThat(notesOf(platform, id).strip()).isEqualTo(FICKLE));
+        }
+    }
+
+    private static boolean isStored(Platform platform, String key) {
+        return platform.await(platform.running
+                .get(0)
+                .coordination
+                .kv()
+                .put(key, "x".repeat(50_000))
+                .handle((done, failure) -> failure == null));
     }
 
     @ParameterizedTest

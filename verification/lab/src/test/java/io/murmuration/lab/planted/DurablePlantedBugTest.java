@@ -44,10 +44,7 @@ class DurablePlantedBugTest {
                     .at("durable.EntityTable", "changes.depth + 2", "2")
                     .foundBy("DRAINS"),
             Bug.of("courier", "no message passes one that has no room")
-                    .at(
-                            "durable.Courier",
-                            "ending.loss().reason() == Reason.QUOTA",
-                            "ending.loss().reason() == Reason.MACHINE")
+                    .at("durable.Courier", "reason == Reason.QUOTA", "reason == Reason.MACHINE")
                     .foundBy("DRAINS"),
             Bug.of("courier", "messages pass one that has to wait")
                     .at("durable.Courier", "visit.item == null || !visit.item.isReminder()", "visit.item == null")
