@@ -2,6 +2,7 @@ package io.murmuration.consensus.autopilot;
 
 import io.murmuration.consensus.autopilot.Step.HandOver;
 import io.murmuration.consensus.autopilot.Step.Reseat;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -188,8 +189,14 @@ public final class Autopilot {
         if (leader == null || !leader.tenure().isTransient() || !leader.stays() || leader.usesArbiter()) {
             return null;
         }
-        return Stream.concat(voters.stream(), spares.stream())
-                .filter(each -> each.usesArbiter() && each.caughtUp() && each.mayVote() && each.stays())
+        List<ReplicaInfo> fit = Stream.concat(voters.stream(), spares.stream())
+                .filter(each -> each.caughtUp() && each.mayVote() && each.stays())
+                .toList();
+        // In a move from an arbiter that is away, only a leader at the new one can serve.
+        Stream<ReplicaInfo> moved = leader.tenure().findsRecord() ? fit.stream() : Stream.empty();
+        return Stream.concat(
+                        fit.stream().filter(ReplicaInfo::usesArbiter),
+                        moved.filter(each -> each.tenure().arbiterMark() == NodeAdvertisement.ARBITER_FREE))
                 .findFirst()
                 .orElse(null);
     }

@@ -58,12 +58,20 @@ public final class HandoverCore {
         /** Calls {@link Replicas#keepVote}, unless the node only gives its replica up. */
         void keepVote(Consumer<Boolean> then);
 
-        /** Returns false while it saves the store, as its heirs may be unable to. */
-        default boolean mayRelease() {
+        /**
+         * Returns whether another leader has shown after that entry that it can write backups, or
+         * this node has none to write.
+         */
+        default boolean hasHeirAfter(long index) {
             return true;
         }
 
-        /** Tells the operator that {@link #mayRelease} has not come true in time. */
+        /** Returns whether the arbiter has the store of this node. Otherwise the node saves it. */
+        default boolean hasSaved() {
+            return true;
+        }
+
+        /** Tells the operator that neither of those has come true in time. */
         default void notSaved() {}
 
         /** The time limit has restarted, because an heir receives the state or voters change. */
@@ -139,6 +147,9 @@ public final class HandoverCore {
     /** Reasons for waiting that end sooner are not told. */
     private static final long TOLD_AFTER_NANOS = 1_000_000_000L;
 
+    /** A leader that can write backups usually shows that within this time. */
+    private static final long HEIR_NANOS = 3_000_000_000L;
+
     /** A group of an application is given to the store within the last such part of the time. */
     private static final int PART_FOR_PARKING = 3;
 
@@ -150,7 +161,7 @@ public final class HandoverCore {
     private boolean awaited;
     private boolean hasToldOfStart;
 
-    /** Whether only heirs that cannot use the arbiter have the store, so that the files stay. */
+    /** Whether neither a backup nor an heir that can write one has the store. The files stay. */
     private boolean isUnsaved;
 
     private int groups;
@@ -248,6 +259,9 @@ public final class HandoverCore {
         private long sinceNanos;
         private boolean keepsVote;
 
+        /** What the leader had applied when it first said that the replica is removed. */
+        private long removedIndex;
+
         Wait(Replicas replicas, Replica replica, boolean isStore, long now) {
             this.replicas = replicas;
             this.replica = replica;
@@ -326,6 +340,7 @@ public final class HandoverCore {
             }
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
             Step step = departure.next(status, group, fleet, paused, now);
+            removedIndex = removedIndex == 0 && departure.isRemoved() ? status.appliedIndex() : removedIndex;
             replica.keepLead().accept(departure.isRestless());
             return isStore && lacksBackups() ? departure.withoutBackups(step, status, group, now) : step;
         }
@@ -361,19 +376,20 @@ public final class HandoverCore {
                 leftGroup();
             } else if (goal.isTransient() && departure.isRemoved()) {
                 // The other half of the time is for the groups of applications.
-                release(now + Math.max(patienceNanos / 8, untilNanos - now - patienceNanos / 2), now);
+                long most = Math.max(patienceNanos / 8, untilNanos - now - patienceNanos / 2);
+                release(now + Math.min(HEIR_NANOS, most / 4), now + most, now);
             } else {
                 end(Outcome.STAYS);
             }
         }
 
-        private void release(long latestNanos, long now) {
+        private void release(long saveNanos, long latestNanos, long now) {
             if (outcome != null) {
                 return;
             }
-            isUnsaved = !node.mayRelease();
+            isUnsaved = !node.hasHeirAfter(removedIndex) && (now - saveNanos < 0 || !node.hasSaved());
             if (isUnsaved && now - latestNanos < 0) {
-                node.after(PAUSE, later -> release(latestNanos, later));
+                node.after(PAUSE, later -> release(saveNanos, latestNanos, later));
                 return;
             } else if (isUnsaved) {
                 node.notSaved();

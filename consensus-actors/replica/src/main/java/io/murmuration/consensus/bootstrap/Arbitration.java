@@ -6,7 +6,6 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
-import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
@@ -41,6 +40,9 @@ public final class Arbitration implements Permit {
 
         /** Writes something else to the arbiter; answered by {@link #tested} or {@link #failed}. */
         void test();
+
+        /** Writes, reads and deletes a file; answered by {@link #fileTested}. */
+        void testFile();
 
         /**
          * Looks the seeds up for {@link #listed}, as a bootstrap does, and asks the replicas for
@@ -98,57 +100,6 @@ public final class Arbitration implements Permit {
     public record Settings(
             int place, long leaseMillis, int expect, int firstVoters, long returnNanos, long settleNanos) {}
 
-    /**
-     * What the node knows at a moment.
-     *
-     * @param cluster to which it belongs; 0 for none
-     * @param replicas that run on it, the store's first unless that was handed over
-     * @param survey the last answers of the store's replicas
-     */
-    public record Situation(long cluster, List<ReplicaFacts> replicas, Fleet fleet, Survey survey) {
-
-        public @Nullable ReplicaFacts store() {
-            return replicas.isEmpty() || !replicas.get(0).group().equals(GroupSettings.STORE) ? null : replicas.get(0);
-        }
-
-        boolean hearsLeader() {
-            ReplicaFacts store = store();
-            return store == null ? survey.hasLeader() : store.hearsLeader();
-        }
-
-        long lastIndex() {
-            ReplicaFacts store = store();
-            return store == null ? 0 : store.lastIndex();
-        }
-    }
-
-    /**
-     * A cluster to build, whose only voter is this node.
-     *
-     * @param note is stored with its logs
-     * @param former the record that it follows; null if there is none
-     * @param fromReplica whether it continues the node's own replica, or else the best backup
-     * @param replica that of the store, if a more advanced backup may take its place
-     * @param quiet for which it grants nothing, unless its state has every write
-     */
-    public record Claim(
-            GenerationNote note,
-            @Nullable ClusterRecord former,
-            boolean fromReplica,
-            @Nullable ReplicaFacts replica,
-            QuietTimes quiet) {
-
-        /** Returns whether a backup, which the record need not name, has more than the replica. */
-        public boolean prefers(Saved backup) {
-            return replica != null && former != null && !ClusterRecord.isAhead(replica, former.cluster, backup);
-        }
-
-        /** Returns whether an empty store lacks nothing: no cluster has acknowledged anything. */
-        public boolean mayBeginEmpty() {
-            return former == null || (former.isWhole && former.backup == null);
-        }
-    }
-
     /** How far a node is. */
     public enum Phase {
         /** It has files, and does not know yet whether their cluster is current. */
@@ -194,6 +145,7 @@ public final class Arbitration implements Permit {
     private final Grounds grounds;
     private final Survival survival;
     private final LeadPassing leadPassing;
+    private final FileTest fileTest;
 
     private Consent consent;
     private Phase phase;
@@ -246,6 +198,7 @@ public final class Arbitration implements Permit {
         grounds = new Grounds(settings, calls);
         survival = new Survival(calls, effects);
         leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
+        fileTest = new FileTest(calls, effects, start.nowNanos());
         consent = new Consent(settings.place());
         seen = new Situation(cluster, List.of(), new Fleet("", List.of()), new Survey(List.of()));
         phase = cluster == 0 ? Phase.FOUNDING : Phase.STARTING;
@@ -295,7 +248,7 @@ public final class Arbitration implements Permit {
     public String problem() {
         ClusterRecord record = calls.record();
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
-            return calls.problem().isEmpty() ? whyNoWrite : calls.problem();
+            return calls.problem().isEmpty() ? whyNoWrite() : calls.problem();
         } else if (record == null) {
             return hadRecord() ? MISSING : hasOthersBackups ? "it has the backups of another store" + SHARED : "";
         }
@@ -305,6 +258,10 @@ public final class Arbitration implements Permit {
         return isFollowed && record.state == State.CLOSED
                 ? ""
                 : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one" + SHARED;
+    }
+
+    private String whyNoWrite() {
+        return whyNoWrite.isEmpty() ? fileTest.problem() : whyNoWrite;
     }
 
     /** Returns whether the arbiter belongs to another store, which no waiting changes. */
@@ -332,8 +289,11 @@ public final class Arbitration implements Permit {
      */
     public long mark() {
         ClusterRecord record = calls.record();
-        if (record != null && isCurrent() && whyNoWrite.isEmpty()) {
-            return placeMark() << 8 | (1L + Math.floorMod(record.store, 0x7f));
+        if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
+            long away = problem().isEmpty() || isSlow() ? 0 : NodeAdvertisement.ARBITER_AWAY;
+            return placeMark() << 8 | away | (1L + Math.floorMod(record.store, 0x7f));
+        } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && seen.hasRecord()) {
+            return NodeAdvertisement.ARBITER_FREE;
         }
         return settings.leaseMillis() > 0 && hadRecord() ? placeMark() << 8 : 0;
     }
@@ -407,7 +367,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether to call {@link #look} again within 100 ms; otherwise 500 ms are enough. */
     public boolean isUnsettled() {
-        return phase != Phase.SERVING || survival.missesVoter() || votersForCommands() > 0;
+        return phase != Phase.SERVING || survival.missesVoter() || votersForCommands() > 0 || fileTest.isAwaited();
     }
 
     /** Takes what the node knows now, and does what is due. */
@@ -483,12 +443,31 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
+    /** @param why empty if the arbiter has taken the file */
+    public void fileTested(String why, long now) {
+        fileTest.ended(why, now);
+        proceed(now);
+    }
+
+    /** The replica of this node is removed, and waits for {@link #hasHeirAfter}. */
+    public void awaitHeir(long now) {
+        if (phase == Phase.SERVING && calls.mayCall(now) && calls.isStale(SECOND / 5, now)) {
+            calls.read(now);
+        }
+    }
+
+    /** Returns whether another leader has shown after that entry that it can write backups. */
+    public boolean hasHeirAfter(long index) {
+        ClusterRecord record = calls.record();
+        return record != null && isCurrent() && record.leader != process && record.testedIndex >= index;
+    }
+
     private void wrote() {
         hasTested = true;
         whyNoWrite = "";
     }
 
-    /** Returns whether this process has been able to renew the record of its cluster. */
+    /** Returns whether this process has found the record of its cluster, and could write there. */
     public boolean hasWorked() {
         return hasWorked;
     }
@@ -627,6 +606,9 @@ public final class Arbitration implements Permit {
         if (phase != Phase.STOPPED && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
             calls.read(now);
         }
+        if (phase == Phase.FOUNDING || phase == Phase.SERVING) {
+            fileTest.look(seen, renewal, now);
+        }
     }
 
     private long intervalNanos() {
@@ -705,7 +687,7 @@ public final class Arbitration implements Permit {
         } else if (saved != null && record != null && record.hasLaterBackup(saved)) {
             unrecorded = null;
         }
-        leadPassing.look(seen.replicas(), now);
+        leadPassing.look(seen, now);
         ReplicaFacts store = seen.store();
         if (store != null && store.leads()) {
             renew(store, now);
@@ -739,7 +721,7 @@ public final class Arbitration implements Permit {
         if (!hasTested) {
             testIfDue(now);
         }
-        hasWorked |= hasTested && isCurrent();
+        hasWorked |= hasTested && fileTest.hasPassed() && isCurrent();
         if ((settings.leaseMillis() > 0 || isTaken())
                 && !hasWorked
                 && !problem().isEmpty()) {

@@ -67,6 +67,9 @@ public final class ClusterRecord {
     /** Of an entry that was committed by then, and so is in the log of each later leader. */
     long index;
 
+    /** Of an entry after which that leader has written a file to the arbiter; 0 for none. */
+    long testedIndex;
+
     /** 0 for none. */
     long leaseMillis;
 
@@ -247,6 +250,9 @@ public final class ClusterRecord {
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
         lines.add("index " + index);
+        if (testedIndex != 0) {
+            lines.add("tested " + testedIndex);
+        }
         lines.add("lease " + leaseMillis + " " + waitMillis);
         lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper()
                 + " " + quiet.consul());
@@ -307,6 +313,7 @@ public final class ClusterRecord {
             case "opening" -> isOpening = true;
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
+            case "tested" -> testedIndex = number(words[1]);
             case "term" -> term = number(words[1]);
             case "leader" -> leader = id(words[1]);
             case "lease" -> {

@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -122,18 +120,6 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
             }
         }
         return null;
-    }
-
-    /**
-     * Returns whether the mark of another node with a replica of that cluster fails a test, and no
-     * such node stays whose mark passes it.
-     */
-    public boolean lacksHeirThat(LongPredicate test, long cluster) {
-        List<Instance> heirs = instances.stream()
-                .filter(each -> !each.name().equals(self) && each.member().isLive() && each.holds(cluster))
-                .toList();
-        Predicate<Instance> passes = each -> test.test(each.advertisement().arbiterMark());
-        return !heirs.stream().allMatch(passes) && heirs.stream().filter(passes).noneMatch(Instance::isEligible);
     }
 
     /** Returns whether a live member has a replica of that cluster. */

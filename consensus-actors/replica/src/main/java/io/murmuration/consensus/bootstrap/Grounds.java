@@ -3,7 +3,6 @@ package io.murmuration.consensus.bootstrap;
 import static io.murmuration.consensus.bootstrap.RecordCalls.MILLI;
 import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 
-import io.murmuration.consensus.bootstrap.Arbitration.Situation;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.Fleet.Instance;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;

@@ -5,8 +5,10 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.ReplicaFacts;
+import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the groups that this node leads under a permit. It lets other voters lead, as they may
@@ -21,6 +23,9 @@ final class LeadPassing {
     private final Arbitration.Effects effects;
     private final RandomGenerator random;
     private long workedNanos;
+
+    /** A mark shows no call that hangs, so each second choice of an outage is among all voters. */
+    private boolean trustsMarks = true;
 
     LeadPassing(RecordCalls calls, Arbitration.Effects effects, RandomGenerator random, long now) {
         this.calls = calls;
@@ -41,7 +46,8 @@ final class LeadPassing {
         }
     }
 
-    void look(List<ReplicaFacts> replicas, long now) {
+    void look(Situation seen, long now) {
+        List<ReplicaFacts> replicas = seen.replicas();
         ClusterRecord record = calls.record();
         boolean leads = replicas.stream().anyMatch(ReplicaFacts::leads);
         long patience = record != null && record.leaseMillis > 0 ? record.leaseMillis * MILLI / 4 : UNLEASED_LEAD_NANOS;
@@ -49,18 +55,36 @@ final class LeadPassing {
         boolean isPermitted = record != null && calls.permits(record.cluster, now + record.leaseMillis * MILLI / 20);
         if (!leads || calls.problem().isEmpty()) {
             workedNanos = now;
+            trustsMarks |= calls.problem().isEmpty();
         } else if (now - workedNanos >= patience && !isPermitted) {
             workedNanos = now;
             for (ReplicaFacts each : replicas) {
-                List<Long> others = each.voters().stream()
-                        .map(ReplicaAddress::replica)
-                        .filter(voter -> voter != each.replica())
-                        .sorted()
-                        .toList();
+                List<ReplicaAddress> others = successors(each, seen.fleet());
                 if (each.leads() && !others.isEmpty()) {
-                    effects.transfer(each.group(), others.get(random.nextInt(others.size())));
+                    effects.transfer(
+                            each.group(),
+                            others.get(random.nextInt(others.size())).replica());
                 }
             }
+            trustsMarks = !trustsMarks;
         }
+    }
+
+    private List<ReplicaAddress> successors(ReplicaFacts group, Fleet fleet) {
+        List<ReplicaAddress> others = group.voters().stream()
+                .filter(voter -> voter.replica() != group.replica())
+                .sorted(Comparator.comparingLong(ReplicaAddress::replica))
+                .toList();
+        List<ReplicaAddress> able = others.stream()
+                .filter(voter -> isAble(fleet.named(voter.node())))
+                .toList();
+        return trustsMarks && !able.isEmpty() ? able : others;
+    }
+
+    private static boolean isAble(Fleet.@Nullable Instance node) {
+        long mark = node == null || !node.member().isLive()
+                ? 0
+                : node.advertisement().arbiterMark();
+        return NodeAdvertisement.usesArbiter(mark) || mark == NodeAdvertisement.ARBITER_FREE;
     }
 }

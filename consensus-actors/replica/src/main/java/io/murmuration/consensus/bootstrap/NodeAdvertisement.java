@@ -53,6 +53,9 @@ public record NodeAdvertisement(
     /** The bit of a mark that says that the last call to the arbiter has failed. */
     public static final long ARBITER_AWAY = 0x80;
 
+    /** The mark of a node whose arbiter works and has no record yet, as in a move. */
+    public static final long ARBITER_FREE = 0x80;
+
     /** Progress of a node's bootstrap. The letter is on the wire. */
     public enum State {
         /** Its data directory records no cluster. */

@@ -33,6 +33,9 @@ final class Renewal {
 
     private QuietTimes askedBefore = QuietTimes.NONE;
 
+    /** What was applied when the last {@link FileTest} began that has passed; 0 for none. */
+    private long testedIndex;
+
     Renewal(Arbitration.Settings settings, long process, long term, long now) {
         roundNanos = now;
         this.settings = settings;
@@ -44,6 +47,14 @@ final class Renewal {
         return term;
     }
 
+    long testedIndex() {
+        return testedIndex;
+    }
+
+    void tested(long index) {
+        testedIndex = index;
+    }
+
     boolean covers(QuietTimes reliance) {
         asked = asked.max(reliance);
         return recorded.covers(reliance);
@@ -51,7 +62,11 @@ final class Renewal {
 
     /** Returns whether the record has to be written before the next regular time. */
     boolean isUrgent(ClusterRecord record, ReplicaFacts store) {
-        return !hasWritten || !recorded.covers(asked) || opens(record, store) || record.isOpening;
+        return !hasWritten
+                || !recorded.covers(asked)
+                || opens(record, store)
+                || record.isOpening
+                || record.testedIndex < testedIndex;
     }
 
     /** Returns whether the record knows a later leader, as it does if this one is deposed. */
@@ -82,6 +97,7 @@ final class Renewal {
         ClusterRecord next = record.copy();
         next.term = term;
         next.leader = process;
+        next.testedIndex = testedIndex;
         // A backup may be newer than these facts.
         next.index = Math.max(Math.max(record.index, store.appliedIndex()), backup == null ? 0 : backup.index());
         if (opens(record, store)) {

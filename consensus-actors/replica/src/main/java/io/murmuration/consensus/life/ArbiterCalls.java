@@ -3,6 +3,7 @@ package io.murmuration.consensus.life;
 import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of a node to its arbiter. Each gets one answer, later, on the node's thread. */
@@ -53,6 +54,9 @@ public interface ArbiterCalls {
 
     /** Writes something other than the record. */
     void test(Answers answers);
+
+    /** Writes, reads and deletes a file, beside other calls. Passes why that has failed, or "". */
+    void testFile(Consumer<String> then);
 
     /** Tells nodes of earlier releases that a cluster has begun, from this backup or none. */
     void began(long cluster, @Nullable Saved backup);

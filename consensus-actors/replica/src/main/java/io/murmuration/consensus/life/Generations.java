@@ -2,14 +2,12 @@ package io.murmuration.consensus.life;
 
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.bootstrap.Arbitration;
-import io.murmuration.consensus.bootstrap.Arbitration.Claim;
 import io.murmuration.consensus.bootstrap.Arbitration.Phase;
-import io.murmuration.consensus.bootstrap.Arbitration.Situation;
+import io.murmuration.consensus.bootstrap.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
-import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.GenerationNote;
-import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.Situation;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
@@ -22,7 +20,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -131,22 +128,23 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     long mark() {
-        long mark = core.mark();
-        boolean isAway = NodeAdvertisement.findsRecord(mark) && !core.problem().isEmpty() && !core.isSlow();
-        return isAway ? mark | NodeAdvertisement.ARBITER_AWAY : mark;
+        return core.mark();
     }
 
-    /** Returns false while this node saves the store for heirs that cannot. */
-    boolean mayRelease() {
+    /** Returns whether the store needs no backup of this node, whose replica has left by then. */
+    boolean hasHeirAfter(long index) {
+        if (!core.hasWorked() || store == null || store.lastIndex() == 0 || core.hasHeirAfter(index)) {
+            return true;
+        } else if (!life.isChangingFiles()) {
+            core.awaitHeir(process.nowNanos());
+        }
+        return false;
+    }
+
+    /** Returns false while this node writes that backup, or waits to try again. */
+    boolean hasSaved() {
         LocalReplicas replicas = life.replicas();
-        // An outage that all of them have is no reason to wait.
-        LongPredicate canSave =
-                NodeAdvertisement.usesArbiter(mark()) ? NodeAdvertisement::usesArbiter : NodeAdvertisement::findsRecord;
-        return replicas == null
-                || store == null
-                || !NodeAdvertisement.findsRecord(mark())
-                || !Fleet.of(process.view()).lacksHeirThat(canSave, life.cluster())
-                || replicas.hasSaved(store);
+        return replicas == null || store == null || replicas.hasSaved(store);
     }
 
     String whyNotRecover() {
@@ -308,6 +306,11 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void test() {
         arbiter.test(this);
+    }
+
+    @Override
+    public void testFile() {
+        arbiter.testFile(why -> pass((own, now) -> own.fileTested(why, now)));
     }
 
     @Override

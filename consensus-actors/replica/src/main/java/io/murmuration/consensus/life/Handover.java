@@ -97,15 +97,22 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
-    public boolean mayRelease() {
-        return life.mayRelease();
+    public boolean hasHeirAfter(long index) {
+        Generations generations = life.generationsInStop();
+        return generations == null || generations.hasHeirAfter(index);
+    }
+
+    @Override
+    public boolean hasSaved() {
+        Generations generations = life.generationsInStop();
+        return generations == null || generations.hasSaved();
     }
 
     @Override
     public void notSaved() {
         process.log(
                 Level.ERROR,
-                "this node keeps its files, as no backup has the store and its heirs cannot use the arbiter");
+                "this node keeps its files, as no backup has the store, and no heir has shown that it can write one");
     }
 
     @Override

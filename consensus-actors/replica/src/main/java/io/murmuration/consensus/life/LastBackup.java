@@ -82,7 +82,8 @@ final class LastBackup {
     }
 
     private void ended(int number, @Nullable StoredBackup stored) {
-        if (stored == null && number == tries && frozen.mayRepeat() && hasTime()) {
+        boolean isEarly = untilNanos - process.nowNanos() > patienceNanos / 2;
+        if (stored == null && number == tries && frozen.mayRepeat(isEarly) && hasTime()) {
             tries++;
             process.after(PAUSE, () -> {
                 open--;

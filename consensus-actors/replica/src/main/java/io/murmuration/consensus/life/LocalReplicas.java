@@ -25,8 +25,12 @@ public interface LocalReplicas extends HandoverCore.Replicas {
             return 0;
         }
 
-        /** Returns whether the last try has failed for a reason that may pass, as in a failover. */
-        default boolean mayRepeat() {
+        /**
+         * Returns whether the last try has failed for a reason that may pass, as in a failover.
+         *
+         * @param isEarly whether more than half of the time for tries is left
+         */
+        default boolean mayRepeat(boolean isEarly) {
             return true;
         }
 

@@ -731,8 +731,10 @@ public final class NodeLife {
         return failure.isEmpty() && generations != null && generations.isStarting();
     }
 
-    boolean mayRelease() {
-        return generations == null || generations.mayRelease();
+    /** Returns null unless this node stops, and has an arbiter. */
+    @Nullable
+    Generations generationsInStop() {
+        return stays() ? null : generations;
     }
 
     boolean isChangingFiles() {

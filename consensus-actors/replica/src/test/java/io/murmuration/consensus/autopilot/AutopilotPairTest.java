@@ -48,6 +48,15 @@ class AutopilotPairTest {
     }
 
     @Test
+    void onlyALeaderWhoseArbiterIsAwayGivesAVoteToAReplicaAtANewOne() {
+        ReplicaInfo moved = learner(2, NodeAdvertisement.ARBITER_FREE);
+
+        assertThat(decide(3, voter(1, AWAY), moved).step()).isEqualTo(new Reseat(2, 0, 0));
+        assertThat(decide(3, voter(1, AWAY), moved, learner(3, MARK)).step()).isEqualTo(new Reseat(3, 0, 0));
+        assertThat(decide(3, voter(1, MARK), moved).step()).isNull();
+    }
+
+    @Test
     void anOutageLeavesAPairAndItsLeaderAsTheyAre() {
         assertThat(decide(3, voter(1, AWAY), voter(2, MARK)).step()).isNull();
         assertThat(decide(3, voter(1, MARK), voter(2, AWAY)).step()).isNull();

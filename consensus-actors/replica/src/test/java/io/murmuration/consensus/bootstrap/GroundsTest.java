@@ -4,7 +4,6 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.MILLI;
 import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.consensus.bootstrap.Arbitration.Situation;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.recovery.Survey;

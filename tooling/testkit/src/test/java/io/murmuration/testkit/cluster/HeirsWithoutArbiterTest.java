@@ -9,7 +9,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,13 +89,14 @@ class HeirsWithoutArbiterTest {
         assertThat(readAfterACrashOfAll()).isEqualTo("kept");
     }
 
-    @Test
-    void alsoIfItsHeirHasUsedTheArbiterAtFirst() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void alsoIfItsHeirHasUsedTheArbiterUntilSomeSecondsAgo(int seconds) {
         List<Instance> old = launch(1, "old");
         link("new", "folder");
         launch(1, "new");
         link("new", "nothing");
-        platform.pass(A_WHILE);
+        platform.pass(Duration.ofSeconds(seconds));
         put(old.get(0), "kept");
 
         platform.stop(old);
@@ -101,10 +104,74 @@ class HeirsWithoutArbiterTest {
         assertThat(readAfterACrashOfAll()).isEqualTo("kept");
     }
 
-    @Test
-    void alsoIfItsOwnArbiterIsAwayForAMoment() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void alsoIfItsHeirMayWriteTheRecordButNoFile(boolean fromItsStart) throws IOException {
         List<Instance> old = launch(1, "old");
+        link("new", "folder");
+        List<Instance> heirs = new ArrayList<>(fromItsStart ? List.of() : launch(1, "new"));
+        Path blocked = blockTestFile();
+        heirs.addAll(fromItsStart ? launch(1, "new") : List.of());
+        put(old.get(0), "kept");
+
+        assertThat(heirs.get(0).waiting.contains("takes no backup")).isEqualTo(fromItsStart);
+        platform.stop(old);
+        platform.crash(heirs);
+        Files.move(blocked, top.resolve("out-of-the-way"));
+
+        assertThat(readAfterACrashOfAll()).isEqualTo("kept");
+    }
+
+    private Path blockTestFile() throws IOException {
+        String record = namesIn("folder", ".record@record").get(0);
+        Path file = top.resolve("folder").resolve(record.replace(".record@record", "_test.file"));
+        Files.createDirectories(file.resolve("in-the-way"));
+        return file;
+    }
+
+    private List<String> namesIn(String folder, String end) throws IOException {
+        try (Stream<Path> files = Files.list(top.resolve(folder))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(end))
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void heirsThatCanSaveTheStoreCostNoBackupAndLittleTime(int instances) throws IOException {
+        List<Instance> old = launch(instances, "old");
+        launch(instances, "old");
+        put(old.get(0), "kept");
+        List<String> before = namesIn("folder", ".backup");
+
+        old.forEach(each -> assertThat(platform.stop(List.of(each))).isLessThan(Duration.ofSeconds(3)));
+
+        assertThat(namesIn("folder", ".backup")).containsExactlyInAnyOrderElementsOf(before);
+        assertThat(namesIn("folder", ".file")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void theFirstInstanceAtANewArbiterServesBesideThoseWhoseArbiterIsDead(int instances) throws IOException {
+        put(launch(instances, "old").get(0), "kept");
+        link("old", "nothing");
+        Files.createDirectory(top.resolve("other"));
+
+        Instance next = launch(1, "other").get(0);
+        platform.pass(A_WHILE);
+
+        assertThat(namesIn("other", ".record@record")).hasSize(1);
+        assertThat(read(platform, next)).isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void alsoIfItsOwnArbiterIsAwayForAMoment(boolean heirHasUsedIt) {
+        List<Instance> old = launch(1, "old");
+        link("new", heirHasUsedIt ? "folder" : "nothing");
         launch(1, "new");
+        link("new", "nothing");
         put(old.get(0), "kept");
         link("old", "nothing");
         platform.pass(Duration.ofSeconds(6));
@@ -147,7 +214,7 @@ class HeirsWithoutArbiterTest {
         link("new", "folder");
 
         Instance next = launch(1, "new").get(0);
-        platform.pass(A_WHILE.multipliedBy(4));
+        platform.pass(A_WHILE);
 
         assertThat(read(platform, next)).isEqualTo("kept");
     }

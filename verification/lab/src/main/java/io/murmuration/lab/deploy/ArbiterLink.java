@@ -35,6 +35,8 @@ final class ArbiterLink implements ArbiterCalls {
     /** Until when a fault has held a call up. */
     long troubleNanos = Long.MIN_VALUE;
 
+    boolean hasWorked;
+
     private final Node node;
     private final Deployment world;
     private final MemoryArbiter arbiter;
@@ -174,6 +176,16 @@ final class ArbiterLink implements ArbiterCalls {
     }
 
     @Override
+    public void testFile(Consumer<String> then) {
+        call(
+                () -> {
+                    world.judge.tookFileOf(node.pod);
+                    return () -> then.accept("");
+                },
+                then);
+    }
+
+    @Override
     public void began(long cluster, @Nullable Saved backup) {
         world.moment(node, Count.FAULTS_IN_CLAIM);
     }
@@ -181,6 +193,7 @@ final class ArbiterLink implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
+        hasWorked = known.hasWorked();
         Invariant.NO_FALSE_ALARM.require(
                 world.nowNanos() < misledNanos || !known.problem().startsWith("its record"),
                 () -> node + " says of the arbiter: " + known.problem());

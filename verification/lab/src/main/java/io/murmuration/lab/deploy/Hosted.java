@@ -37,6 +37,9 @@ final class Hosted implements LocalReplicas {
     private final Node node;
     private boolean hasBegun;
     private boolean isMade;
+    private boolean isSaving;
+    private boolean isSaved;
+    private long saveNanos;
 
     Hosted(Node node, Permit permit) {
         this.node = node;
@@ -102,7 +105,27 @@ final class Hosted implements LocalReplicas {
     }
 
     @Override
+    public boolean hasSaved(ReplicaFacts store) {
+        Replica own = node.replica;
+        if (own != null && !isSaving && !isSaved && node.world.nowNanos() >= saveNanos) {
+            ArbiterLink arbiter = Objects.requireNonNull(node.arbiter);
+            isSaving = true;
+            arbiter.save(arbiter.backupOf(own.cluster, own.core.freeze(), false), false, stored -> {
+                isSaving = false;
+                isSaved = stored != null;
+                saveNanos = node.world.nowNanos() + 5 * DeployPlan.SECOND;
+            });
+        }
+        return isSaved;
+    }
+
+    @Override
     public void releaseStore() {
+        boolean couldSave = node.arbiter != null && node.arbiter.hasWorked && node.pod.stopping;
+        node.needsHeir = couldSave
+                && !isSaved
+                && node.replica != null
+                && node.replica.configuration.voters().size() > 0;
         if (node.replica != null) {
             node.replica.close();
         }

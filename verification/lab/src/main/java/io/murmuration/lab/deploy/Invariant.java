@@ -10,6 +10,7 @@ public enum Invariant implements Guarantee {
     ORIGIN_NAMED("the first record of a cluster from a backup names that backup, and lets it wait for its voters"),
     BACKUP_FIRST("the last backup of a node waits for no log to close, whose disk may hang"),
     FINAL_BACKUP_REPEATED("the last voter waits for an arbiter that is away as long as it would for an heir"),
+    HEIR_CAN_SAVE("an instance that stops leaves a backup or its files, unless another has reached the arbiter since"),
     LOG_KEPT("a cluster from a backup has all of the log of each voter that has left a backup"),
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
     VOTERS_KEPT("without an arbiter, a crash never lowers the number of voters"),

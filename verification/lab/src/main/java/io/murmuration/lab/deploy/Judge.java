@@ -99,6 +99,9 @@ final class Judge {
     /** By cluster, the most advanced log of a voter that has stopped with a backup. */
     private final Map<Long, Parking.Log> logsLeft = new HashMap<>();
 
+    /** When the arbiter has last taken a file of each instance. */
+    private final Map<String, Long> fileNanos = new HashMap<>();
+
     private final Set<Long> recoveries = new HashSet<>();
 
     /** The clusters of surviving replicas, which serve at once even if a backup had more. */
@@ -404,6 +407,19 @@ final class Judge {
         if (id == newest) {
             cluster(id).backedUp = Math.max(cluster(id).backedUp, revision);
         }
+    }
+
+    void tookFileOf(Pod pod) {
+        fileNanos.put(pod.name, world.nowNanos());
+    }
+
+    /** An instance that was told to stop at that time leaves neither its files nor a backup. */
+    void trustsHeir(Pod pod, long stopNanos) {
+        Invariant.HEIR_CAN_SAVE.require(
+                fileNanos.entrySet().stream()
+                        .anyMatch(each ->
+                                each.getValue() >= stopNanos && !each.getKey().equals(pod.name)),
+                () -> pod + " leaves, and no other instance has written a file since");
     }
 
     /** The last voter ends its cluster. */

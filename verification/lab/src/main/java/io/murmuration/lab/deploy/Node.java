@@ -1,5 +1,6 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.BootstrapSettings;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
@@ -64,6 +65,11 @@ final class Node extends Host implements NodeProcess {
 
     /** For how long it waits for others as it stops. */
     long patienceNanos;
+
+    /** Whether it has given its replica up as it stops, without the backup that it could write. */
+    boolean needsHeir;
+
+    private long stopNanos;
 
     Node(Deployment world, Pod pod, SplittableRandom random) {
         super(world, pod.place, random);
@@ -151,6 +157,7 @@ final class Node extends Host implements NodeProcess {
     void stop() {
         note("is told to stop");
         graceNanos = world.nowNanos();
+        stopNanos = graceNanos;
         run(() -> {
             boolean isHurried = world.plan().has(DeployPlan.Feature.HURRIED);
             // As in the product, a node waits for others for four fifths of its grace period.
@@ -160,10 +167,16 @@ final class Node extends Host implements NodeProcess {
             after(
                     workers,
                     () -> life.awaitRelief(
-                            () -> graceNanos = isShort() ? graceNanos : world.nowNanos(),
-                            outcome -> after(random.nextLong(20 * MILLI), this::end)));
+                            () -> graceNanos = isShort() ? graceNanos : world.nowNanos(), this::relieved));
         });
         checkGrace();
+    }
+
+    private void relieved(HandoverCore.Outcome outcome) {
+        if (needsHeir && outcome == HandoverCore.Outcome.OUT) {
+            world.judge.trustsHeir(pod, stopNanos);
+        }
+        after(random.nextLong(20 * MILLI), this::end);
     }
 
     private boolean isShort() {

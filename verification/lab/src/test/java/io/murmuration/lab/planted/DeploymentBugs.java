@@ -87,8 +87,11 @@ final class DeploymentBugs {
                             "last -> save(last, isLast, progress, close)",
                             "last -> stopReplicas(() -> save(last, isLast, progress, close))")
                     .foundBy("BACKUP_FIRST"),
+            Bug.of("arbiter", "a node that stops trusts any other leader to save the store")
+                    .at("bootstrap.Arbitration", " && record.testedIndex >= index", "")
+                    .foundBy("HEIR_CAN_SAVE"),
             Bug.of("arbiter", "the final backup is tried once")
-                    .at("life.LastBackup", "frozen.mayRepeat() && hasTime()", "!frozen.mayRepeat()")
+                    .at("life.LastBackup", "frozen.mayRepeat(isEarly) && hasTime()", "!frozen.mayRepeat(isEarly)")
                     .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(

@@ -3,7 +3,9 @@ package io.murmuration.consensus.internal.arbiter;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -119,6 +121,27 @@ public final class Arbiters {
     /** Proves only that the arbiter takes a write now, of this node or of one that was faster. */
     public static void write(Arbiter arbiter, String probeRecord) throws IOException {
         outdate(arbiter, probeRecord);
+    }
+
+    /** Proves that this node can store a file, find it and read it. Others may do so at once. */
+    public static void testFile(Arbiter arbiter, String file) throws IOException {
+        for (int left = WRITE_ATTEMPTS; left > 0; left--) {
+            try {
+                arbiter.put(file, out -> out.write('\n'));
+                arbiter.list(file);
+                try (InputStream in = arbiter.get(file)) {
+                    in.readAllBytes();
+                } catch (NoSuchFileException deletedByAnotherTest) {
+                    return;
+                }
+                arbiter.delete(file);
+                return;
+            } catch (IOException perhapsByAnotherTest) {
+                if (left == 1) {
+                    throw perhapsByAnotherTest;
+                }
+            }
+        }
     }
 
     private static void testOnce(Arbiter arbiter, String probeRecord) throws IOException {

@@ -560,6 +560,17 @@ public final class TransientBackups {
         return found;
     }
 
+    /** Proves that this node may write backups. A full arbiter is so for all nodes, and passes. */
+    public void testFile() throws IOException {
+        try {
+            Arbiters.testFile(arbiter, names.testFile());
+        } catch (IOException e) {
+            if (!isFull(e)) {
+                throw e;
+            }
+        }
+    }
+
     /** Returns whether a write has failed for lack of space. */
     public static boolean isFull(IOException failure) {
         return FileErrors.isFull(failure)

@@ -231,13 +231,17 @@ record ActorReplicas(
             if (last == null) {
                 refused.accept(String.valueOf(failure.getMessage()));
             } else {
-                then.accept(new FrozenState(new RepeatableBackup(last), arbiter, new AtomicLong()));
+                boolean hasGroups = last.positions().size() > 1;
+                then.accept(new FrozenState(new RepeatableBackup(last), hasGroups, arbiter, new AtomicLong()));
             }
         }));
     }
 
     private record FrozenState(
-            RepeatableBackup last, @Nullable ArbiterClient arbiter, AtomicLong bytes) implements Frozen {
+            RepeatableBackup last,
+            boolean hasGroups,
+            @Nullable ArbiterClient arbiter,
+            AtomicLong bytes) implements Frozen {
 
         @Override
         public void save(boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
@@ -252,8 +256,9 @@ record ActorReplicas(
         }
 
         @Override
-        public boolean mayRepeat() {
-            return Objects.requireNonNull(arbiter).mayRepeatLast();
+        public boolean mayRepeat(boolean isEarly) {
+            // A smaller backup needs the other half of the time.
+            return Objects.requireNonNull(arbiter).mayRepeatLast(isEarly || !hasGroups);
         }
 
         @Override

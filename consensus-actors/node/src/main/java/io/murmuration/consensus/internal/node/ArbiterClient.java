@@ -186,6 +186,19 @@ final class ArbiterClient implements ArbiterCalls {
     }
 
     @Override
+    public void testFile(Consumer<String> then) {
+        aside.execute(() -> {
+            try {
+                backups.testFile();
+                node.execute(() -> then.accept(""));
+            } catch (IOException | RuntimeException | LinkageError e) {
+                String why = e instanceof IOException io ? FileErrors.text(io) : e.toString();
+                node.execute(() -> then.accept("it takes no backup: " + why));
+            }
+        });
+    }
+
+    @Override
     public void began(long cluster, @Nullable Saved backup) {
         aside.execute(() -> {
             try {
@@ -319,9 +332,11 @@ final class ArbiterClient implements ArbiterCalls {
         return !(arbiter instanceof FolderArbiter);
     }
 
-    /** A full arbiter needs the time for a smaller backup. */
-    boolean mayRepeatLast() {
-        return unsaved != null && unsaved.error() instanceof IOException io && !TransientBackups.isFull(io);
+    /** @param awaitsSpace whether to wait for a full server, which frees deleted backups late */
+    boolean mayRepeatLast(boolean awaitsSpace) {
+        return unsaved != null
+                && unsaved.error() instanceof IOException io
+                && (!TransientBackups.isFull(io) || (awaitsSpace && hasServers()));
     }
 
     void saveWhatFits(Backup failed, Runnable then) {

@@ -2,7 +2,7 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
-import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.Claim;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;

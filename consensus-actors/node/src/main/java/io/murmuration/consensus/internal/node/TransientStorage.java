@@ -10,7 +10,7 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
-import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationSettings;
-import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.ReplicaAddress;

@@ -117,7 +117,7 @@ final class ConsensusReadiness {
         if (!waiting.isEmpty() && (hasNeverUsedArbiter(store) || isRefused(store))) {
             return Optional.of(waiting);
         }
-        if (store.arbiter().filter(arbiter -> arbiter.leaseMillis() > 0).isPresent() && isRefused(store)) {
+        if (mayPause(store) && isRefused(store)) {
             return Optional.of("the store answers no reads: its leader may wait for the arbiter");
         }
         Optional<NodeAdvertisement> unfit = advertised().filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT);
@@ -133,6 +133,13 @@ final class ConsensusReadiness {
         return store.isClient() || clientIn == leader.get().clusterId()
                 ? Optional.empty()
                 : behind(store, leader.get());
+    }
+
+    /** A node that finds no record, as in a move, does not know whether its leader has a lease. */
+    private static boolean mayPause(ClusterStore store) {
+        return store.arbiter()
+                .filter(known -> known.leaseMillis() > 0 || known.generation() == 0)
+                .isPresent();
     }
 
     /** A rollout must not replace the instances that can renew the lease by those that cannot. */

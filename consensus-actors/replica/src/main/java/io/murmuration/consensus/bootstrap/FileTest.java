@@ -1,0 +1,82 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.group.ReplicaFacts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tests whether the arbiter takes files of this node: at its start, and while it leads and another
+ * replica leaves (A-5). It runs beside the calls for the record, which must wait for no file.
+ */
+final class FileTest {
+
+    private static final long PAUSE_NANOS = SECOND / 2;
+    private static final long RETRY_NANOS = 2 * SECOND;
+
+    private final RecordCalls calls;
+    private final Arbitration.Effects effects;
+    private boolean isRunning;
+    private boolean isAwaited;
+    private long nextNanos;
+    private boolean hasPassed;
+    private String problem = "";
+
+    /** The leadership in which the last test began, and the entry that was applied then. */
+    private @Nullable Renewal renewal;
+
+    private long index;
+
+    FileTest(RecordCalls calls, Arbitration.Effects effects, long now) {
+        this.calls = calls;
+        this.effects = effects;
+        nextNanos = now;
+    }
+
+    boolean hasPassed() {
+        return hasPassed;
+    }
+
+    /** Returns why no test of this process has passed; empty if one has, or none has ended. */
+    String problem() {
+        return problem;
+    }
+
+    /** Returns whether this node leads, and another replica waits for its test. */
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    /** @param leading null unless this node leads the store */
+    void look(Situation seen, @Nullable Renewal leading, long now) {
+        ReplicaFacts store = seen.store();
+        long applied = store == null ? 0 : store.appliedIndex();
+        isAwaited = leading != null && isAnotherLeaving(seen);
+        boolean isDue = !hasPassed || (leading != null && isAwaited && leading.testedIndex() < applied);
+        if (isDue && !isRunning && now - nextNanos >= 0 && calls.isFresh()) {
+            isRunning = true;
+            renewal = leading;
+            index = applied;
+            effects.testFile();
+        }
+    }
+
+    private static boolean isAnotherLeaving(Situation seen) {
+        return seen.fleet().instances().stream()
+                .filter(each -> each.stage() == Stage.LEAVING && each.holds(seen.cluster()))
+                .anyMatch(each -> each.member().isLive()
+                        && !each.name().equals(seen.fleet().self()));
+    }
+
+    /** @param why empty if the test has passed */
+    void ended(String why, long now) {
+        isRunning = false;
+        hasPassed |= why.isEmpty();
+        problem = hasPassed ? "" : why;
+        nextNanos = now + (why.isEmpty() ? PAUSE_NANOS : RETRY_NANOS);
+        if (why.isEmpty() && renewal != null) {
+            renewal.tested(index);
+        }
+    }
+}
