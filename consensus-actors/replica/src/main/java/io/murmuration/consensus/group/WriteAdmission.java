@@ -220,8 +220,12 @@ final class WriteAdmission {
      * client needs the answer.
      */
     private boolean isRepeated(Command command) {
-        return command.session() != 0
-                && sessions().peek(command.session(), command.sequence()) != SessionTable.Lookup.NEW;
+        if (command.session() == 0) {
+            return false;
+        }
+        // Refused commands move no window of the table, so a new one can be beyond that.
+        SessionTable.Lookup found = sessions().peek(command.session(), command.sequence());
+        return found != SessionTable.Lookup.NEW && found != SessionTable.Lookup.WINDOW_FULL;
     }
 
     private boolean hasRoom(Growth growth, long pending) {

@@ -87,6 +87,18 @@ class FullStoreTest {
     }
 
     @Test
+    void moreRefusalsThanTheWindowOfASessionLetNothingIn() {
+        fillWithKeys();
+
+        for (int i = 0; i < 50; i++) {
+            assertThat(accepted(100, any -> kv.put("more", "x".repeat(1_000)))).isZero();
+        }
+
+        cluster.await(kv.delete(KeyRange.prefix(Bytes.of("data/"))));
+        assertThat(accepted(1, any -> kv.put("more", "x"))).isOne();
+    }
+
+    @Test
     void aBacklogIsWorkedOffByConsumersThatStoreProgressAndPassItemsOn() {
         Queue mail = node.queue("mail");
         Queue sent = node.queue("sent");
