@@ -284,7 +284,7 @@ public final class Courier {
             if (!change.isDelete()) {
                 Pending value = Pending.decode(change.entry().value());
                 // Its own note of a shortage must not end the pause of an entity.
-                if (value.progress().shortage().sinceMillis() == 0 || (visit == null && !byId.containsKey(id))) {
+                if (value.progress().shortage().lastMillis() == 0 || (visit == null && !byId.containsKey(id))) {
                     expect(id, value.dueMillis(nowMillis), nowMillis);
                 }
             } else if (byId.containsKey(id) || kept.containsKey(id) || (visit != null && visit.revision == 0)) {
@@ -519,7 +519,7 @@ public final class Courier {
         boolean mayHaveBegun = item.isReminder() || !visit.hasPassedMessage || visit.isCareful;
         boolean wasDue = progress.dueMillis() <= startMillis && mayHaveBegun;
         return item.hasNoTryLeft()
-                || item.shortage().sinceMillis() != 0
+                || item.shortage().lastMillis() != 0
                 || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0))
                 || item.followsSkipped(startMillis)
                 || visit.hasTurn

@@ -1,7 +1,13 @@
 package io.murmuration.consensus.durable;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.machine.KeyStore;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * The keys of one type of entities; {@code docs/internals/recipe-keys.md} lists them. An id may be
@@ -188,5 +194,17 @@ public record EntityKeys(String type) {
     private static String hex(long number, int digits) {
         String text = Long.toHexString(number);
         return "0".repeat(digits - text.length()) + text;
+    }
+
+    /** Returns the types that have any key. */
+    static List<EntityKeys> allIn(KeyStore keys) {
+        List<EntityKeys> types = new ArrayList<>();
+        KeyRange rest = KeyRange.prefix(Bytes.of(ROOT));
+        for (KeyValue first = keys.first(rest); first != null; first = keys.first(rest)) {
+            Bytes prefix = prefixOf(first.key());
+            types.add(of(prefix));
+            rest = new KeyRange(Objects.requireNonNull(KeyRange.prefix(prefix).to()), rest.to());
+        }
+        return types;
     }
 }

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Answers each {@link EntityQuery} from the keys. */
 final class EntityReads {
@@ -80,6 +81,7 @@ final class EntityReads {
         List<Item> sorted = new ArrayList<>();
         keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> sorted.add(item(due, prefix, entry)));
         sorted.sort(Comparator.comparingLong(batch::dueMillis));
+        List<Item> waiting = batch.takeWaiting(sorted);
         ArrayDeque<Item> reminders = new ArrayDeque<>(sorted);
         Set<Long> held = new TreeSet<>();
         keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> {
@@ -100,6 +102,7 @@ final class EntityReads {
             return isAdded;
         });
         reminders.forEach(batch::addReminder);
+        waiting.forEach(batch::addReminder);
         return batch;
     }
 
@@ -140,6 +143,22 @@ final class EntityReads {
 
         long dueMillis(Item item) {
             return item.value().dueMillis(nowMillis);
+        }
+
+        /** Reminders that wait for room come last if they could crowd others out of the batch. */
+        List<Item> takeWaiting(List<Item> reminders) {
+            long bytes = reminders.stream()
+                    .filter(each -> dueMillis(each) <= nowMillis)
+                    .mapToLong(each -> each.value().message().bytes().size())
+                    .sum();
+            Predicate<Item> waits = each -> bytes >= BYTES && each.shortage().needsRoom();
+            List<Item> waiting = reminders.stream()
+                    .filter(waits)
+                    .sorted(Comparator.comparingInt(
+                            each -> each.shortage().need().storeBytes()))
+                    .toList();
+            reminders.removeIf(waits);
+            return waiting;
         }
 
         void addReminder(Item item) {

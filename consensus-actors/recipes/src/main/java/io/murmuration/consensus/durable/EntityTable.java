@@ -148,14 +148,7 @@ public final class EntityTable {
     Shortage measure(Step step) {
         Changes changes = new Changes(0);
         changes.plan(step);
-        return new Shortage(
-                Math.toIntExact(changes.heapBytes),
-                Math.toIntExact(changes.addedBytes()),
-                Math.toIntExact(changes.shareOf(step.entity().keys()).addedBytes),
-                changes.isTick,
-                step.stateRevision(),
-                0,
-                0);
+        return new Shortage(changes.need(step.entity().keys()), changes.isTick, step.stateRevision(), 0, 0, 0);
     }
 
     /** Returns -1 for a key that does not exist. */
@@ -270,7 +263,7 @@ public final class EntityTable {
         private long heapBytes;
         private long putBytes;
 
-        /** What an effect that it stands for would add to other types. */
+        /** What an effect that it stands for would add beyond these shares. */
         private long otherBytes;
 
         private int count;
@@ -358,11 +351,33 @@ public final class EntityTable {
             }
         }
 
+        Shortage.Need need(EntityKeys own) {
+            int heap = Math.toIntExact(heapBytes);
+            int store = Math.toIntExact(addedBytes());
+            int type = Math.toIntExact(shareOf(own).addedBytes);
+            for (Map.Entry<EntityKeys, Share> each : shares.entrySet()) {
+                Share share = each.getValue();
+                if (!each.getKey().equals(own) && exceeds(each.getKey(), share)) {
+                    long quota = share.limitBytes == quotaOf(0) ? 0 : share.limitBytes;
+                    int hash = each.getKey().type().hashCode();
+                    return new Shortage.Need(heap, store, type, hash, Math.toIntExact(share.addedBytes), quota);
+                }
+            }
+            return new Shortage.Need(heap, store, type, 0, 0, 0);
+        }
+
         /** Counts the bytes of an effect, so that each limit treats this like that effect. */
-        private void standFor(EntityKeys type, Shortage effect) {
-            heapBytes += Math.max(0, effect.heapBytes());
-            shareOf(type).addedBytes += Math.max(0, effect.typeBytes());
-            otherBytes = Math.max(0, effect.storeBytes()) - Math.max(0, effect.typeBytes());
+        private void standFor(EntityKeys own, Shortage effect) {
+            Shortage.Need need = effect.need();
+            heapBytes += Math.max(0, need.heapBytes());
+            shareOf(own).addedBytes += Math.max(0, need.typeBytes());
+            for (EntityKeys type : need.otherBytes() > 0 ? EntityKeys.allIn(keys) : List.<EntityKeys>of()) {
+                if (type.type().hashCode() == need.otherType() && !type.equals(own)) {
+                    limit(type, quotaOf(need.otherQuota()));
+                    shareOf(type).addedBytes += need.otherBytes();
+                }
+            }
+            otherBytes = Math.max(0, need.storeBytes()) - addedBytes();
             isTick = effect.isTick();
             settles = !isTick;
         }
@@ -518,7 +533,11 @@ public final class EntityTable {
         }
 
         private long quotaOf(Target entity) {
-            return entity.quotaBytes() == 0 ? host.quotaBytes() / QUOTA_PART : entity.quotaBytes();
+            return quotaOf(entity.quotaBytes());
+        }
+
+        private long quotaOf(long ownBytes) {
+            return ownBytes == 0 ? host.quotaBytes() / QUOTA_PART : ownBytes;
         }
 
         private Share shareOf(EntityKeys type) {

@@ -7,7 +7,6 @@ import io.murmuration.consensus.durable.EntityQuery.Caution;
 import io.murmuration.consensus.machine.KeyStore;
 import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -96,10 +95,8 @@ final class Suspects {
         TreeSet<Suspect> found = new TreeSet<>(
                 Comparator.comparingInt((Suspect each) -> -each.found().failures())
                         .thenComparing(Suspect::key));
-        KeyRange rest = KeyRange.prefix(Bytes.of(EntityKeys.ROOT));
-        for (KeyValue first = keys.first(rest); first != null; first = keys.first(rest)) {
-            Bytes prefix = EntityKeys.prefixOf(first.key());
-            keys.scan(KeyRange.prefix(EntityKeys.of(prefix).pending()), entry -> {
+        for (EntityKeys type : EntityKeys.allIn(keys)) {
+            keys.scan(KeyRange.prefix(type.pending()), entry -> {
                 if (Pending.Progress.failuresOf(entry.value()) >= Item.TRIED_ALONE) {
                     found.add(new Suspect(
                             entry.key(),
@@ -111,7 +108,6 @@ final class Suspects {
                 }
                 return true;
             });
-            rest = new KeyRange(Objects.requireNonNull(KeyRange.prefix(prefix).to()), rest.to());
         }
         return new ArrayDeque<>(found);
     }

@@ -2,6 +2,7 @@ package io.murmuration.consensus.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,18 +12,37 @@ class ShortageTest {
     private static final long STATE = 7;
     private static final long DAY_MILLIS = 86_400_000;
 
+    private static Shortage measured(boolean isTick, long state) {
+        return new Shortage(new Shortage.Need(9, 9, 9, 0, 0, 0), isTick, state, 0, 0, 0);
+    }
+
+    @Test
+    void aChangeOfTheStateCountsAtOnceAfterALongWait() {
+        Shortage stored = measured(false, STATE).after(Shortage.NONE, START);
+        long now = START;
+        for (int day = 0; day < 5; day++) {
+            now += DAY_MILLIS;
+            stored = measured(false, STATE).after(stored.at(now, STATE, Long.MAX_VALUE), now);
+        }
+
+        assertThat(stored.at(now + 1_000, STATE, Long.MAX_VALUE).needsRoom()).isTrue();
+        assertThat(stored.at(now + 1_000, STATE + 1, Long.MAX_VALUE).needsRoom())
+                .isFalse();
+    }
+
     @ParameterizedTest
-    @CsvSource({"false, 7, 864000, 8", "false, 8, 864000, 17", "true, 7, 864000, 17", "true, 7, 3600, 35"})
-    void theRunsWithoutRoomInADayAreFew(boolean isTick, long state, long periodSeconds, int expected) {
-        Shortage measured = new Shortage(9, 9, 9, isTick, STATE, 0, 0);
-        Shortage stored = measured.after(Shortage.NONE, START);
+    @CsvSource({"false, 0, 864000, 7", "false, 1, 864000, 16", "true, 0, 864000, 16", "true, 0, 3600, 34"})
+    void theRunsWithoutRoomInADayAreFew(boolean isTick, long change, long periodSeconds, int expected) {
+        long state = STATE;
+        Shortage stored = measured(isTick, state).after(Shortage.NONE, START);
         int runs = 0;
 
         for (long now = START; now < START + DAY_MILLIS; now += 1_000) {
+            state += change;
             Shortage read = stored.at(now, state, periodSeconds * 1_000);
             if (!read.needsRoom()) {
                 runs++;
-                stored = measured.after(read, now);
+                stored = measured(isTick, state).after(read, now);
             }
         }
 
@@ -32,7 +52,7 @@ class ShortageTest {
     @ParameterizedTest
     @CsvSource({"1000, true", "700000, false"})
     void aClockThatWasAheadProlongsNoPause(long aheadMillis, boolean waits) {
-        Shortage stored = new Shortage(9, 9, 9, false, STATE, 0, 0).after(Shortage.NONE, START + aheadMillis);
+        Shortage stored = measured(false, STATE).after(Shortage.NONE, START + aheadMillis);
 
         assertThat(stored.at(START, STATE, Long.MAX_VALUE).needsRoom()).isEqualTo(waits);
     }

@@ -366,6 +366,10 @@ final class Bank extends PlannedCluster<DurablePlan> {
         return store.query(ByteBuffer.wrap(query));
     }
 
+    long takenBytes() {
+        return store.footprint().takenBytes();
+    }
+
     History history() {
         return store;
     }

@@ -13,6 +13,7 @@ public enum Invariant implements Guarantee {
     SET_ASIDE("only a message that keeps failing is set aside"),
     PROGRESS("when the faults end, all that is stored is delivered, and the couriers keep nothing"),
     DRAINS("a backlog whose result fits gets done, although its quota or the store stays full"),
+    WAITS_QUIETLY("a handler whose effect has found no room does not keep running while nothing changes"),
     SOUND("nothing throws an exception");
 
     private final String rule;

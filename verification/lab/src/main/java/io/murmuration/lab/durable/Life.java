@@ -7,6 +7,7 @@ import io.murmuration.consensus.durable.DurableLife;
 import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.durable.EntityCodec;
 import io.murmuration.consensus.durable.EntityQuery;
+import io.murmuration.consensus.durable.Shortage;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.entity.Loss;
 import java.util.ArrayDeque;
@@ -22,11 +23,16 @@ final class Life {
     private record Waiting(
             Order order, long arrival, Step.@Nullable Settlement settlement, BiConsumer<Ending, Account> ended) {}
 
+    /** What a run of a handler that has found no room depends on. */
+    private record Refusal(Bytes item, Shortage shortage, long takenBytes, long minute, long cutUntil) {}
+
     private final Bank bank;
     private final Holder holder;
     private final String id;
     private final ArrayDeque<Waiting> backlog = new ArrayDeque<>();
     private Actor actor;
+    private @Nullable Refusal refusal;
+    private int refusals;
 
     Life(Bank bank, Holder holder, String id) {
         this.bank = bank;
@@ -54,6 +60,15 @@ final class Life {
         if (taken != null) {
             taken.ended().accept(Ending.postponed(HALTED), actor.answer);
         }
+    }
+
+    private void refused(Bytes item, Shortage shortage) {
+        long minute = bank.nowNanos() / (60 * DurablePlan.SECOND);
+        Refusal next = new Refusal(item, shortage, bank.takenBytes(), minute, holder.cutUntil);
+        // A node that is cut off may fail to store the shortage.
+        refusals = next.equals(refusal) && bank.nowNanos() > holder.cutUntil ? refusals + 1 : 1;
+        refusal = next;
+        Invariant.WAITS_QUIETLY.require(refusals < 4, () -> holder + " runs " + id + " again: " + next);
     }
 
     private final class Actor implements DurableLife.Effects<Waiting> {
@@ -119,6 +134,12 @@ final class Life {
         @Override
         public void ended(Waiting command, Ending ending) {
             taken = null;
+            if (command.settlement() != null
+                    && ending.kind() == Ending.Kind.POSTPONED
+                    && ending.shortage().need().heapBytes() > 0
+                    && !ending.shortage().isTick()) {
+                refused(command.settlement().name(), ending.shortage());
+            }
             command.ended().accept(ending, answer);
             offerSoon();
         }

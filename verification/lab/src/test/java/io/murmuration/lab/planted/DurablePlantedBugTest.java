@@ -45,7 +45,10 @@ class DurablePlantedBugTest {
                     .foundBy("DRAINS"),
             Bug.of("courier", "no message passes one that has no room")
                     .at("durable.Courier", "reason == Reason.QUOTA", "reason == Reason.MACHINE")
-                    .foundBy("DRAINS"),
+                    .foundBy("DRAINS", "WAITS_QUIETLY"),
+            Bug.of("courier", "a trial asks for no room")
+                    .at("durable.Item", "shortage().needsRoom()", "false")
+                    .foundBy("WAITS_QUIETLY"),
             Bug.of("courier", "messages pass one that has to wait")
                     .at("durable.Courier", "visit.item == null || !visit.item.isReminder()", "visit.item == null")
                     .foundBy("ORDER"),
