@@ -71,7 +71,12 @@ public final class HandoverCore {
             return true;
         }
 
-        /** Tells the operator that neither of those has come true in time. */
+        /** Returns whether it is writing that backup now. */
+        default boolean isSaving() {
+            return false;
+        }
+
+        /** Tells the operator that there is neither such an heir nor that backup. */
         default void notSaved() {}
 
         /** The time limit has restarted, because an heir receives the state or voters change. */
@@ -161,8 +166,11 @@ public final class HandoverCore {
     private boolean awaited;
     private boolean hasToldOfStart;
 
-    /** Whether neither a backup nor an heir that can write one has the store. The files stay. */
+    /** Whether the store was released without a backup, or an heir that can write one. */
     private boolean isUnsaved;
+
+    /** What the leader had applied when it first said that the replica of the store is removed. */
+    private long removedIndex;
 
     private int groups;
     private final Set<String> relievedGroups = new TreeSet<>();
@@ -203,7 +211,27 @@ public final class HandoverCore {
     }
 
     private void endOut() {
-        end(isUnsaved ? Outcome.STAYS : Outcome.OUT);
+        if (isUnsaved) {
+            node.after(Duration.ZERO, this::awaitBackup);
+        } else {
+            end(Outcome.OUT);
+        }
+    }
+
+    /** A backup that is under way gets the time that the groups have left. */
+    private void awaitBackup(long now) {
+        if (outcome != null) {
+            return;
+        }
+        boolean hasHeir = node.hasHeirAfter(removedIndex);
+        if (!hasHeir && node.isSaving() && now - untilNanos < 0) {
+            node.after(PAUSE, this::awaitBackup);
+        } else if (hasHeir || node.hasSaved()) {
+            end(Outcome.OUT);
+        } else {
+            node.notSaved();
+            end(Outcome.STAYS);
+        }
     }
 
     private void leaveStore(long now) {
@@ -258,9 +286,6 @@ public final class HandoverCore {
         private String told = "";
         private long sinceNanos;
         private boolean keepsVote;
-
-        /** What the leader had applied when it first said that the replica is removed. */
-        private long removedIndex;
 
         Wait(Replicas replicas, Replica replica, boolean isStore, long now) {
             this.replicas = replicas;
@@ -340,7 +365,9 @@ public final class HandoverCore {
             }
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
             Step step = departure.next(status, group, fleet, paused, now);
-            removedIndex = removedIndex == 0 && departure.isRemoved() ? status.appliedIndex() : removedIndex;
+            if (isStore && removedIndex == 0 && departure.isRemoved()) {
+                removedIndex = status.appliedIndex();
+            }
             replica.keepLead().accept(departure.isRestless());
             return isStore && lacksBackups() ? departure.withoutBackups(step, status, group, now) : step;
         }
@@ -391,8 +418,6 @@ public final class HandoverCore {
             if (isUnsaved && now - latestNanos < 0) {
                 node.after(PAUSE, later -> release(saveNanos, latestNanos, later));
                 return;
-            } else if (isUnsaved) {
-                node.notSaved();
             }
             replicas.releaseStore();
             leaveGroups(replicas, now);

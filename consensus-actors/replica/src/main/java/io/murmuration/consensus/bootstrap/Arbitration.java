@@ -472,6 +472,12 @@ public final class Arbitration implements Permit {
         return hasWorked;
     }
 
+    /** Returns whether this process has yet to show that it can use its arbiter. */
+    public boolean isUnproven() {
+        return (settings.leaseMillis() > 0 && !fileTest.hasPassed())
+                || (!hasWorked && !problem().isEmpty());
+    }
+
     /** A call has failed. A swap may still land. */
     public void failed(String why, long now) {
         if (calls.isTesting()) {
@@ -721,12 +727,12 @@ public final class Arbitration implements Permit {
         if (!hasTested) {
             testIfDue(now);
         }
-        hasWorked |= hasTested && fileTest.hasPassed() && isCurrent();
-        if ((settings.leaseMillis() > 0 || isTaken())
-                && !hasWorked
-                && !problem().isEmpty()) {
+        hasWorked |= hasTested && isCurrent();
+        if ((settings.leaseMillis() > 0 || isTaken()) && isUnproven()) {
             // A rollout stops here. It would replace the instances that have a working arbiter.
-            return "this node cannot use its arbiter: " + problem();
+            return problem().isEmpty()
+                    ? "this node tests whether its arbiter takes backups"
+                    : "this node cannot use its arbiter: " + problem();
         }
         boolean isRenewed =
                 renewal == null ? calls.seemsRenewed(seen.cluster(), now) : calls.permits(seen.cluster(), now);

@@ -52,7 +52,7 @@ final class FileTest {
     void look(Situation seen, @Nullable Renewal leading, long now) {
         ReplicaFacts store = seen.store();
         long applied = store == null ? 0 : store.appliedIndex();
-        isAwaited = leading != null && isAnotherLeaving(seen);
+        isAwaited = leading != null && store != null && isAnotherLeaving(seen, store);
         boolean isDue = !hasPassed || (leading != null && isAwaited && leading.testedIndex() < applied);
         if (isDue && !isRunning && now - nextNanos >= 0 && calls.isFresh()) {
             isRunning = true;
@@ -62,11 +62,12 @@ final class FileTest {
         }
     }
 
-    private static boolean isAnotherLeaving(Situation seen) {
+    /** A test before the removal of a voter would not count. */
+    private static boolean isAnotherLeaving(Situation seen, ReplicaFacts store) {
         return seen.fleet().instances().stream()
-                .filter(each -> each.stage() == Stage.LEAVING && each.holds(seen.cluster()))
-                .anyMatch(each -> each.member().isLive()
-                        && !each.name().equals(seen.fleet().self()));
+                .filter(each -> each.stage() == Stage.LEAVING && each.member().isLive() && each.holds(seen.cluster()))
+                .mapToLong(each -> each.advertisement().replicaId())
+                .anyMatch(id -> store.voters().stream().noneMatch(voter -> voter.replica() == id));
     }
 
     /** @param why empty if the test has passed */

@@ -49,7 +49,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     private boolean claimsFromReplica;
 
-    /** The replica of the store at the last look. */
+    /** The replica of the store at the last look; in a stop, at the last one at which it ran. */
     private @Nullable ReplicaFacts store;
 
     private boolean isLooking;
@@ -147,6 +147,11 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         return replicas == null || store == null || replicas.hasSaved(store);
     }
 
+    boolean isSaving() {
+        LocalReplicas replicas = life.replicas();
+        return replicas != null && replicas.isSaving();
+    }
+
     String whyNotRecover() {
         return isUnfit ? "" : core.whyNotRecover();
     }
@@ -192,7 +197,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         Consumer<List<ReplicaFacts>> inspected = facts -> pass((own, now) -> {
             if (Objects.equals(replicas, life.replicas())) {
                 Situation situation = new Situation(life.cluster(), facts, life.fleet(), process.survey());
-                store = situation.store();
+                store = situation.store() == null && !life.stays() ? store : situation.store();
                 own.look(situation, now);
             }
         });

@@ -109,6 +109,12 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public boolean isSaving() {
+        Generations generations = life.generationsInStop();
+        return generations != null && generations.isSaving();
+    }
+
+    @Override
     public void notSaved() {
         process.log(
                 Level.ERROR,

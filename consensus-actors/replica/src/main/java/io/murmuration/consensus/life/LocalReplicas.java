@@ -122,6 +122,11 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         return true;
     }
 
+    /** Returns whether such a try is under way. It also goes on after their release. */
+    default boolean isSaving() {
+        return false;
+    }
+
     /** Stops all replicas at once. */
     void abandon(Runnable then);
 

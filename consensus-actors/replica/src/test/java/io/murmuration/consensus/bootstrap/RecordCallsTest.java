@@ -281,7 +281,7 @@ class RecordCallsTest {
         done.clear();
         node.listed(List.of(), 0);
 
-        assertThat(done).endsWith("note", "start");
+        assertThat(done).endsWith("note", "start", "testFile");
     }
 
     @Test

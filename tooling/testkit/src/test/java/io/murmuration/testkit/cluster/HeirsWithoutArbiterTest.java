@@ -110,23 +110,43 @@ class HeirsWithoutArbiterTest {
         List<Instance> old = launch(1, "old");
         link("new", "folder");
         List<Instance> heirs = new ArrayList<>(fromItsStart ? List.of() : launch(1, "new"));
-        Path blocked = blockTestFile();
+        blockTestFiles();
         heirs.addAll(fromItsStart ? launch(1, "new") : List.of());
         put(old.get(0), "kept");
 
         assertThat(heirs.get(0).waiting.contains("takes no backup")).isEqualTo(fromItsStart);
         platform.stop(old);
         platform.crash(heirs);
-        Files.move(blocked, top.resolve("out-of-the-way"));
+        unblockTestFiles();
 
         assertThat(readAfterACrashOfAll()).isEqualTo("kept");
     }
 
-    private Path blockTestFile() throws IOException {
-        String record = namesIn("folder", ".record@record").get(0);
-        Path file = top.resolve("folder").resolve(record.replace(".record@record", "_test.file"));
-        Files.createDirectories(file.resolve("in-the-way"));
-        return file;
+    @Test
+    void anInstanceThatHasNeverPassedTheTestOfAFileStillLeavesItsWrites() throws IOException {
+        List<Instance> first = launch(1, "old");
+        blockTestFiles();
+        List<Instance> second = launch(1, "old");
+        platform.stop(first);
+        launch(1, "new");
+        put(second.get(0), "kept");
+
+        platform.stop(second);
+        unblockTestFiles();
+
+        assertThat(readAfterACrashOfAll()).isEqualTo("kept");
+    }
+
+    private void unblockTestFiles() throws IOException {
+        for (String name : namesIn("folder", ".file")) {
+            Files.move(top.resolve("folder").resolve(name), top.resolve(name));
+        }
+    }
+
+    private void blockTestFiles() throws IOException {
+        for (int i = 0; i < 64; i++) {
+            Files.createDirectories(top.resolve("folder/murmuration-test_test" + i + ".file/in-the-way"));
+        }
     }
 
     private List<String> namesIn(String folder, String end) throws IOException {

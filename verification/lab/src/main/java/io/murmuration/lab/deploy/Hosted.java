@@ -113,10 +113,16 @@ final class Hosted implements LocalReplicas {
             arbiter.save(arbiter.backupOf(own.cluster, own.core.freeze(), false), false, stored -> {
                 isSaving = false;
                 isSaved = stored != null;
+                node.needsHeir &= !isSaved;
                 saveNanos = node.world.nowNanos() + 5 * DeployPlan.SECOND;
             });
         }
         return isSaved;
+    }
+
+    @Override
+    public boolean isSaving() {
+        return isSaving;
     }
 
     @Override

@@ -71,7 +71,7 @@ final class DeploymentBugs {
                             "bootstrap.Survival",
                             "each.isSealed() && own.equals(last) && calls.isConfirmed()",
                             "each.isSealed()")
-                    .foundBy("WRITES_KEPT", "TOKENS_RISE", "ONE_HOLDER", "SOUND"),
+                    .foundBy("WRITES_KEPT", "TOKENS_RISE", "ONE_HOLDER", "SOUND", "PROGRESS"),
             Bug.of("arbiter", "a claim forgets the quiet times of the record")
                     .at("bootstrap.ClusterRecord", "next.quiet = former.quiet;", "")
                     .foundBy("ONE_HOLDER"),

@@ -5,7 +5,6 @@ import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -41,6 +40,7 @@ public final class Arbiters {
     private static final Pattern PLACE = Pattern.compile("[A-Za-z0-9._:/,\\[\\]-]*");
     private static final Pattern PARAMETER = Pattern.compile("[?;=(&#]");
     private static final int WRITE_ATTEMPTS = 3;
+    private static final int TEST_FILES = 64;
 
     private Arbiters() {}
 
@@ -123,18 +123,14 @@ public final class Arbiters {
         outdate(arbiter, probeRecord);
     }
 
-    /** Proves that this node can store a file, find it and read it. Others may do so at once. */
-    public static void testFile(Arbiter arbiter, String file) throws IOException {
+    /**
+     * Proves that this node can store a file, find it, read it and delete it. It takes one of 64
+     * names that begin with this, so tests seldom meet, and those that are cut off leave little.
+     */
+    public static void testFile(Arbiter arbiter, String begin) throws IOException {
         for (int left = WRITE_ATTEMPTS; left > 0; left--) {
             try {
-                arbiter.put(file, out -> out.write('\n'));
-                arbiter.list(file);
-                try (InputStream in = arbiter.get(file)) {
-                    in.readAllBytes();
-                } catch (NoSuchFileException deletedByAnotherTest) {
-                    return;
-                }
-                arbiter.delete(file);
+                testWith(arbiter, begin + Math.floorMod(UUID.randomUUID().hashCode(), TEST_FILES) + ".file");
                 return;
             } catch (IOException perhapsByAnotherTest) {
                 if (left == 1) {
@@ -142,6 +138,17 @@ public final class Arbiters {
                 }
             }
         }
+    }
+
+    private static void testWith(Arbiter arbiter, String file) throws IOException {
+        if (!arbiter.list(file).isEmpty()) {
+            arbiter.delete(file);
+        }
+        arbiter.put(file, out -> out.write('\n'));
+        try (InputStream in = arbiter.get(file)) {
+            in.readAllBytes();
+        }
+        arbiter.delete(file);
     }
 
     private static void testOnce(Arbiter arbiter, String probeRecord) throws IOException {

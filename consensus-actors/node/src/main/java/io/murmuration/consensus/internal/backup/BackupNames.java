@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  *   murmuration-NAME.clusters                       the latest clusters, for nodes of milestone 4
  *   murmuration-NAME.record                         the record, which says which cluster is current
  *   murmuration-NAME.test                           a record that only tests the arbiter
- *   murmuration-NAME_test.file                      a file that does so, and is deleted at once
+ *   murmuration-NAME_testNUMBER.file                a file that does so, and is deleted at once
  * </pre>
  *
  * <p>NAME has small letters, digits and hyphens as they are, and every other byte of the cluster
@@ -79,9 +79,9 @@ final class BackupNames {
         return begin + "clusters";
     }
 
-    /** It differs before the first dot, so that its writer deletes no unfinished backup. */
-    String testFile() {
-        return begin.replace(".", "_test.file");
+    /** They differ before the first dot, so that their writers delete no unfinished backup. */
+    String testPrefix() {
+        return begin.replace(".", "_test");
     }
 
     static String mark(String backup) {

@@ -563,7 +563,7 @@ public final class TransientBackups {
     /** Proves that this node may write backups. A full arbiter is so for all nodes, and passes. */
     public void testFile() throws IOException {
         try {
-            Arbiters.testFile(arbiter, names.testFile());
+            Arbiters.testFile(arbiter, names.testPrefix());
         } catch (IOException e) {
             if (!isFull(e)) {
                 throw e;

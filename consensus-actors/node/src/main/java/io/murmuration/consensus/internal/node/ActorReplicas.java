@@ -283,6 +283,11 @@ record ActorReplicas(
     }
 
     @Override
+    public boolean isSaving() {
+        return saver.isSaving();
+    }
+
+    @Override
     public void abandon(Runnable then) {
         hosts.groups.wanted().forEach(node.pendingGroups::add);
         // The cluster may end while this node stops. Only a claim has asked for its logs.

@@ -226,7 +226,7 @@ final class ArbiterClient implements ArbiterCalls {
                 known.problem(),
                 known.loss(),
                 known.votersForCommands() > 0,
-                known.hasWorked(),
+                known.isUnproven(),
                 backups.timeOf(backup));
         watch.publish(status, rollbacks(), isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);
     }

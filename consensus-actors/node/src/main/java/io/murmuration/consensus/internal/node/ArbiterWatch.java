@@ -19,7 +19,7 @@ public final class ArbiterWatch implements Extension {
      * @param problem what an operator has to mend; empty if the arbiter works
      * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
      * @param isForming whether the cluster waits for its first voters, and takes no writes
-     * @param hasWorked whether this process has found its record, and could write
+     * @param isUnproven whether this process has yet to show that it can use the arbiter
      * @param backup when the backup was taken that the record names; the epoch if there is none
      */
     public record Status(
@@ -29,7 +29,7 @@ public final class ArbiterWatch implements Extension {
             String problem,
             String loss,
             boolean isForming,
-            boolean hasWorked,
+            boolean isUnproven,
             Instant backup) {}
 
     private static final ExtensionId<ArbiterWatch> ID = new ExtensionId<>() {

@@ -116,6 +116,12 @@ final class HostedReplica {
         return !configuration.isJoint() && configuration.voters().size() == 1 && configuration.isVoter(replica);
     }
 
+    /** A replica that is removed also hears no leader, while its node waits for an heir. */
+    boolean followsRemoval(GroupEvent event) {
+        return event instanceof GroupEvent.Removed
+                || (event instanceof GroupEvent.QuorumLost && !configuration.contains(replica));
+    }
+
     /** Returns what listeners are told about an event of the store's replica; null if nothing. */
     @Nullable
     CoordinationEvent translate(GroupEvent event) {

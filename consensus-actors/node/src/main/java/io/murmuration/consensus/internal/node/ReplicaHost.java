@@ -586,7 +586,7 @@ final class ReplicaHost {
                 backups.tell(new BackupActor.Published(event));
             }
             CoordinationEvent translated = each.translate(event);
-            if (translated != null && !((isDecommissioning() || leaving) && event instanceof GroupEvent.Removed)) {
+            if (translated != null && !((isDecommissioning() || leaving) && each.followsRemoval(event))) {
                 news.publish(translated);
             }
         }

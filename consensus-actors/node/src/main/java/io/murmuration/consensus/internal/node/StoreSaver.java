@@ -101,6 +101,10 @@ final class StoreSaver {
         return false;
     }
 
+    boolean isSaving() {
+        return !saving.isDone();
+    }
+
     /**
      * Tells a claimant where the log of the store ends, and gives it that store if it asks. A
      * replica whose disk is full or hangs saves it at once, as its groups may never open again.

@@ -144,9 +144,7 @@ final class ConsensusReadiness {
 
     /** A rollout must not replace the instances that can renew the lease by those that cannot. */
     private static boolean hasNeverUsedArbiter(ClusterStore store) {
-        return store.arbiter()
-                .filter(known -> !known.hasWorked() && !known.problem().isEmpty())
-                .isPresent();
+        return store.arbiter().filter(ArbiterWatch.Status::isUnproven).isPresent();
     }
 
     /** A leader without a permit still describes its group. */
