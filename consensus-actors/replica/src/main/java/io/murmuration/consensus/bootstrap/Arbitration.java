@@ -443,7 +443,7 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
-    /** @param why empty if the arbiter has taken the file */
+    /** The test of a file has failed for this reason, or has passed, with an empty one. */
     public void fileTested(String why, long now) {
         fileTest.ended(why, now);
         proceed(now);
