@@ -133,6 +133,16 @@ public final class HandoverCore {
         default void parkGroups(Set<String> relieved, Runnable then) {
             then.run();
         }
+
+        /** Returns whether the node has the log of any such group. */
+        default boolean hasGroups() {
+            return false;
+        }
+
+        /** Closes all logs after {@link #parkGroups}, and passes whether a backup has them now. */
+        default void saveGroups(Consumer<Boolean> then) {
+            then.accept(true);
+        }
     }
 
     /**
@@ -155,6 +165,8 @@ public final class HandoverCore {
     /** A leader that can write backups usually shows that within this time. */
     private static final long HEIR_NANOS = 3_000_000_000L;
 
+    private static final String NO_HEIR = "no heir has shown that it can write backups, so this node writes one";
+
     /** A group of an application is given to the store within the last such part of the time. */
     private static final int PART_FOR_PARKING = 3;
 
@@ -166,8 +178,8 @@ public final class HandoverCore {
     private boolean awaited;
     private boolean hasToldOfStart;
 
-    /** Whether the store was released without a backup, or an heir that can write one. */
-    private boolean isUnsaved;
+    /** Whether the store was released before an heir has shown that it can write backups. */
+    private boolean lacksHeir;
 
     /** What the leader had applied when it first said that the replica of the store is removed. */
     private long removedIndex;
@@ -210,28 +222,36 @@ public final class HandoverCore {
         }
     }
 
-    private void endOut() {
-        if (isUnsaved) {
-            node.after(Duration.ZERO, this::awaitBackup);
+    private void endOut(Replicas replicas) {
+        if (lacksHeir) {
+            node.after(Duration.ZERO, now -> awaitBackup(replicas, now));
         } else {
             end(Outcome.OUT);
         }
     }
 
     /** A backup that is under way gets the time that the groups have left. */
-    private void awaitBackup(long now) {
+    private void awaitBackup(Replicas replicas, long now) {
         if (outcome != null) {
             return;
         }
-        boolean hasHeir = node.hasHeirAfter(removedIndex);
-        if (!hasHeir && node.isSaving() && now - untilNanos < 0) {
-            node.after(PAUSE, this::awaitBackup);
-        } else if (hasHeir || node.hasSaved()) {
+        if (node.hasHeirAfter(removedIndex)) {
             end(Outcome.OUT);
+        } else if (node.isSaving() && now - untilNanos < 0) {
+            node.after(PAUSE, later -> awaitBackup(replicas, later));
+        } else if (replicas.hasGroups()) {
+            // They have gone on since the backup of the store.
+            replicas.saveGroups(this::endWithoutHeir);
         } else {
-            node.notSaved();
-            end(Outcome.STAYS);
+            endWithoutHeir(node.hasSaved());
         }
+    }
+
+    private void endWithoutHeir(boolean isSaved) {
+        if (!isSaved) {
+            node.notSaved();
+        }
+        end(isSaved ? Outcome.OUT : Outcome.STAYS);
     }
 
     private void leaveStore(long now) {
@@ -269,7 +289,7 @@ public final class HandoverCore {
         List<Replica> others = replicas.others();
         groups = others.size();
         if (groups == 0) {
-            replicas.parkGroups(relievedGroups, this::endOut);
+            replicas.parkGroups(relievedGroups, () -> endOut(replicas));
         }
         others.forEach(each -> new Wait(replicas, each, false, now).look());
     }
@@ -414,8 +434,13 @@ public final class HandoverCore {
             if (outcome != null) {
                 return;
             }
-            isUnsaved = !node.hasHeirAfter(removedIndex) && (now - saveNanos < 0 || !node.hasSaved());
-            if (isUnsaved && now - latestNanos < 0) {
+            lacksHeir = !node.hasHeirAfter(removedIndex);
+            boolean saves = lacksHeir && now - saveNanos >= 0;
+            if (saves && !told.equals(NO_HEIR)) {
+                told = NO_HEIR;
+                node.waits(replica.group(), NO_HEIR);
+            }
+            if (lacksHeir && !(saves && node.hasSaved()) && now - latestNanos < 0) {
                 node.after(PAUSE, later -> release(saveNanos, latestNanos, later));
                 return;
             }
@@ -450,7 +475,7 @@ public final class HandoverCore {
 
         private void leftGroup() {
             if (--groups == 0) {
-                replicas.parkGroups(relievedGroups, HandoverCore.this::endOut);
+                replicas.parkGroups(relievedGroups, () -> endOut(replicas));
             }
         }
     }

@@ -15,15 +15,20 @@ final class FileTest {
     private static final long PAUSE_NANOS = SECOND / 2;
     private static final long RETRY_NANOS = 2 * SECOND;
 
+    /** A test that takes longer gets another beside it, as its connection may be dead. */
+    private static final long SILENT_NANOS = 10 * SECOND;
+
+    private static final int MOST_OPEN = 3;
+
     private final RecordCalls calls;
     private final Arbitration.Effects effects;
-    private boolean isRunning;
+    private int open;
     private boolean isAwaited;
     private long nextNanos;
     private boolean hasPassed;
     private String problem = "";
 
-    /** The leadership in which the last test began, and the entry that was applied then. */
+    /** The leadership in which the open tests began, and the entry that was applied then. */
     private @Nullable Renewal renewal;
 
     private long index;
@@ -38,7 +43,7 @@ final class FileTest {
         return hasPassed;
     }
 
-    /** Returns why no test of this process has passed; empty if one has, or none has ended. */
+    /** Returns why no test of this process has passed; empty if one has, or it is too early. */
     String problem() {
         return problem;
     }
@@ -54,12 +59,17 @@ final class FileTest {
         long applied = store == null ? 0 : store.appliedIndex();
         isAwaited = leading != null && store != null && isAnotherLeaving(seen, store);
         boolean isDue = !hasPassed || (leading != null && isAwaited && leading.testedIndex() < applied);
-        if (isDue && !isRunning && now - nextNanos >= 0 && calls.isFresh()) {
-            isRunning = true;
+        if (!isDue || now - nextNanos < 0 || open == MOST_OPEN || !calls.isFresh()) {
+            return;
+        } else if (open == 0) {
             renewal = leading;
             index = applied;
-            effects.testFile();
+        } else if (!hasPassed && problem.isEmpty()) {
+            problem = "it has not taken a small file for " + SILENT_NANOS / SECOND + " s";
         }
+        open++;
+        nextNanos = now + SILENT_NANOS;
+        effects.testFile();
     }
 
     /** A test before the removal of a voter would not count. */
@@ -72,7 +82,7 @@ final class FileTest {
 
     /** @param why empty if the test has passed */
     void ended(String why, long now) {
-        isRunning = false;
+        open--;
         hasPassed |= why.isEmpty();
         problem = hasPassed ? "" : why;
         nextNanos = now + (why.isEmpty() ? PAUSE_NANOS : RETRY_NANOS);

@@ -118,7 +118,7 @@ final class Handover implements HandoverCore.Node {
     public void notSaved() {
         process.log(
                 Level.ERROR,
-                "this node keeps its files, as no backup has the store, and no heir has shown that it can write one");
+                "this node keeps its files, as no backup has all of them, and no heir has shown that it can write one");
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.murmuration.testkit.cluster;
 import static io.murmuration.testkit.cluster.ArbiterTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,6 +137,40 @@ class HeirsWithoutArbiterTest {
         unblockTestFiles();
 
         assertThat(readAfterACrashOfAll()).isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nothing, true", "nothing, false", "folder, true", "folder, false"})
+    void aGroupKeepsWhatItHasAcknowledgedWhileItsNodeStops(String place, boolean heirRunsIt) throws IOException {
+        Instance old = launch(1, "old").get(0);
+        var memo = old.coordination.run(Memo.REPLICATED);
+        platform.await(memo.apply("0"));
+        link("new", place);
+        Instance heir = launch(1, "new").get(0);
+        if (heirRunsIt) {
+            heir.coordination.run(Memo.REPLICATED);
+            platform.pass(A_WHILE);
+        }
+        blockTestFiles();
+        AtomicInteger acknowledged = new AtomicInteger();
+
+        var left = old.process.leave();
+        // What an heir acknowledges later may be lost with it.
+        for (int i = 1; i <= (heirRunsIt ? 100 : 3_000) && !left.isDone(); i++) {
+            int number = i;
+            var unused = memo.apply(Integer.toString(number))
+                    .thenRun(() -> acknowledged.accumulateAndGet(number, Math::max));
+            platform.pass(Duration.ofMillis(10));
+        }
+        platform.await(left);
+        platform.crash(platform.running);
+        unblockTestFiles();
+
+        Instance next = platform.start(1).get(0);
+        String kept = platform.await(next.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE));
+        assertThat(Integer.parseInt(kept))
+                .isGreaterThanOrEqualTo(acknowledged.get())
+                .isPositive();
     }
 
     private void unblockTestFiles() throws IOException {

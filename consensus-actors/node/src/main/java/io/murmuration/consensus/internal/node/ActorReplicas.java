@@ -120,6 +120,16 @@ record ActorReplicas(
         });
     }
 
+    @Override
+    public boolean hasGroups() {
+        return !hosts.groups.withLogs().isEmpty();
+    }
+
+    @Override
+    public void saveGroups(Consumer<Boolean> then) {
+        saver.closeAndSaveAll(then);
+    }
+
     /** A group continues from a backup only with the offer of that log. */
     @Override
     public boolean offerSavedGroups() {

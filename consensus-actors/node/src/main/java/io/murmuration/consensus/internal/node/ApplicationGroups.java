@@ -668,7 +668,7 @@ final class ApplicationGroups {
         return all.thenApplyAsync(states -> states, actor);
     }
 
-    private Set<String> withLogs() {
+    Set<String> withLogs() {
         Set<String> names = new TreeSet<>(logs.directory().groups());
         names.addAll(logs.directory().copies());
         names.remove(Coordination.STORE);

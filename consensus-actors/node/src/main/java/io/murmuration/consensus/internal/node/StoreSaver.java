@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,15 +210,32 @@ final class StoreSaver {
     void saveOwedGroups(Runnable then) {
         if (hasSavedGroups || !owesGroups) {
             then.run();
-            return;
+        } else {
+            saveGroups(then);
         }
+    }
+
+    /** Tries once, for groups that are handed over to nodes which may write no backup. */
+    void closeAndSaveAll(Consumer<Boolean> then) {
+        List<HostedReplica> open = host.groupsOfApplications();
+        open.forEach(HostedReplica::drain);
+        if (hasSavedGroups || !host.isRunning()) {
+            then.accept(hasSavedGroups);
+        } else if (!open.isEmpty() || host.isActive()) {
+            node.after(CATCHING_UP, () -> closeAndSaveAll(then));
+        } else {
+            saveGroups(() -> then.accept(hasSavedGroups));
+        }
+    }
+
+    private void saveGroups(Runnable then) {
         long cluster = host.clusterId();
         String self = node.view().self();
         node.aside(
                 () -> storage.saveGroups(cluster, self),
                 isSaved -> {
-                    if (isSaved) {
-                        hasSavedGroups = true;
+                    hasSavedGroups |= isSaved;
+                    if (isSaved && owesGroups) {
                         LOG.info("the arbiter has the logs of groups that the store has not taken");
                     }
                     then.run();
