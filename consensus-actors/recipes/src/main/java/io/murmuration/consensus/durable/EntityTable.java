@@ -606,13 +606,18 @@ public final class EntityTable {
             boolean marks = isTick && share.addedBytes <= MARK_BYTES && after <= host.quotaBytes() / 2;
             return !isHousekeeping
                     && !marks
-                    && (!settles || share.writtenBytes > share.limitBytes)
+                    && (!settles || neverFits(share))
                     && share.addedBytes > 0
                     && after > share.limitBytes;
         }
 
+        /** The default quota follows that of the store, which a full disk lowers for a while. */
+        private boolean neverFits(Share share) {
+            return share.writtenBytes > share.limitBytes && share.limitBytes != quotaOf(0);
+        }
+
         private CoordinationException full(EntityKeys type, Share share) {
-            if (share.writtenBytes > share.limitBytes) {
+            if (neverFits(share)) {
                 return CoordinationException.refused(
                         Reason.TOO_LARGE,
                         share.writtenBytes + " bytes are more than the whole quota of the entities '" + type.type()

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reminders set themselves again, and send to a type whose quota is full. */
+/** The effects of reminders and durable messages meet the quotas of types. */
 @Tag("cluster")
 class WaitingForRoomTest {
 
@@ -27,9 +27,12 @@ class WaitingForRoomTest {
 
     record Save(String text) implements Command {}
 
+    record Grow(int letters) implements Command {}
+
     record Notes(String text) {}
 
-    private final Cluster cluster = Cluster.start(new ClusterSettings(1, 1, ""));
+    private final Cluster cluster =
+            Cluster.start(new ClusterSettings(1, 1, "murmuration.consensus.store.quota = 2 MiB"));
     private final List<String> runs = new CopyOnWriteArrayList<>();
     private final List<String> saved = new CopyOnWriteArrayList<>();
     private final Entities<Command> receivers = entities("receivers", 150_000);
@@ -53,6 +56,8 @@ class WaitingForRoomTest {
                             remind.name(),
                             Duration.ofSeconds(remind.seconds()),
                             new Tick(remind.name(), remind.text()));
+        } else if (command instanceof Grow grow) {
+            return Effect.save(new Notes("x".repeat(grow.letters()))).send(receivers.entity("bob"), new Save("grown"));
         } else if (command instanceof Tick tick) {
             runs.add(tick.name());
             Effect again = Effect.none().remind(tick.name(), Duration.ofDays(1), tick);
@@ -85,6 +90,23 @@ class WaitingForRoomTest {
         pass(20);
 
         assertThat(saved).containsExactly("", LARGE);
+    }
+
+    @Test
+    void theDefaultQuotaSetsNoMessageAside() {
+        EntityType<Command> type = EntityType.durable(
+                "large",
+                Command.class,
+                1,
+                Notes.class,
+                () -> new Notes(""),
+                (entity, notes, command) -> handle(command));
+
+        cluster.await(
+                cluster.node(1).coordination().entities(type).entity("ann").send(new Grow(600_000)));
+        pass(20);
+
+        assertThat(saved).containsExactly("grown");
     }
 
     @Test
