@@ -9,6 +9,7 @@ import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -58,12 +59,17 @@ public final class HandoverCore {
         /** Calls {@link Replicas#keepVote}, unless the node only gives its replica up. */
         void keepVote(Consumer<Boolean> then);
 
+        /** Returns whether it stops with a state that it could write to an arbiter. */
+        default boolean canSave() {
+            return false;
+        }
+
         /**
-         * Returns whether another leader has shown after that entry that it can write backups, or
-         * this node has none to write.
+         * Returns the term of another leader that has shown after that entry that it can write
+         * backups; 0 if none has.
          */
-        default boolean hasHeirAfter(long index) {
-            return true;
+        default long termOfHeirAfter(long index) {
+            return 0;
         }
 
         /** Returns whether the arbiter has the store of this node. Otherwise the node saves it. */
@@ -134,9 +140,9 @@ public final class HandoverCore {
             then.run();
         }
 
-        /** Returns whether the node has the log of any such group. */
-        default boolean hasGroups() {
-            return false;
+        /** Returns the groups of applications of which the node has a log. */
+        default List<String> withLogs() {
+            return List.of();
         }
 
         /** Closes all logs after {@link #parkGroups}, and passes whether a backup has them now. */
@@ -178,11 +184,14 @@ public final class HandoverCore {
     private boolean awaited;
     private boolean hasToldOfStart;
 
-    /** Whether the store was released before an heir has shown that it can write backups. */
-    private boolean lacksHeir;
+    /** The first status of the leader in which the replica of the store is removed. */
+    private @Nullable GroupStatus removal;
 
-    /** What the leader had applied when it first said that the replica of the store is removed. */
-    private long removedIndex;
+    /** The term of the leader that has shown since that it can write backups; 0 if none has. */
+    private long heirTerm;
+
+    /** The relieved groups of which the node of that first leader has a replica. */
+    private final Set<String> groupsAtLeader = new TreeSet<>();
 
     private int groups;
     private final Set<String> relievedGroups = new TreeSet<>();
@@ -223,11 +232,30 @@ public final class HandoverCore {
     }
 
     private void endOut(Replicas replicas) {
-        if (lacksHeir) {
+        if (needsBackup(replicas)) {
             node.after(Duration.ZERO, now -> awaitBackup(replicas, now));
         } else {
             end(Outcome.OUT);
         }
+    }
+
+    private boolean lacksHeir() {
+        if (removal == null || !node.canSave()) {
+            return false;
+        }
+        heirTerm = heirTerm == 0 ? node.termOfHeirAfter(removal.appliedIndex()) : heirTerm;
+        return heirTerm == 0;
+    }
+
+    /** An heir vouches only for its own replicas. Any node may take a log out of the store. */
+    private boolean needsBackup(Replicas replicas) {
+        if (removal == null || !node.canSave()) {
+            return false;
+        }
+        return lacksHeir()
+                || !replicas.withLogs().stream()
+                        .allMatch(group ->
+                                heirTerm == Objects.requireNonNull(removal).term() && groupsAtLeader.contains(group));
     }
 
     /** A backup that is under way gets the time that the groups have left. */
@@ -235,12 +263,12 @@ public final class HandoverCore {
         if (outcome != null) {
             return;
         }
-        if (node.hasHeirAfter(removedIndex)) {
+        if (!needsBackup(replicas)) {
             end(Outcome.OUT);
         } else if (node.isSaving() && now - untilNanos < 0) {
             node.after(PAUSE, later -> awaitBackup(replicas, later));
-        } else if (replicas.hasGroups()) {
-            // They have gone on since the backup of the store.
+        } else if (!replicas.withLogs().isEmpty()) {
+            // They have gone on since any backup of the store.
             replicas.saveGroups(this::endWithoutHeir);
         } else {
             endWithoutHeir(node.hasSaved());
@@ -385,11 +413,29 @@ public final class HandoverCore {
             }
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
             Step step = departure.next(status, group, fleet, paused, now);
-            if (isStore && removedIndex == 0 && departure.isRemoved()) {
-                removedIndex = status.appliedIndex();
+            if (departure.isRemoved()) {
+                removed(status);
             }
             replica.keepLead().accept(departure.isRestless());
             return isStore && lacksBackups() ? departure.withoutBackups(step, status, group, now) : step;
+        }
+
+        private void removed(GroupStatus status) {
+            GroupStatus store = removal;
+            if (isStore) {
+                removal = store == null ? status : store;
+            } else if (store != null
+                    && store.replicas().stream()
+                            .filter(each -> each.address().replica() == store.leader())
+                            .anyMatch(leader ->
+                                    isActiveIn(status, leader.address().node()))) {
+                groupsAtLeader.add(replica.group());
+            }
+        }
+
+        private static boolean isActiveIn(GroupStatus group, String node) {
+            return group.replicas().stream()
+                    .anyMatch(each -> each.address().node().equals(node) && each.active());
         }
 
         /** A follower may lead by the time that its request arrives, which a reseat refuses. */
@@ -434,7 +480,7 @@ public final class HandoverCore {
             if (outcome != null) {
                 return;
             }
-            lacksHeir = !node.hasHeirAfter(removedIndex);
+            boolean lacksHeir = lacksHeir();
             boolean saves = lacksHeir && now - saveNanos >= 0;
             if (saves && !told.equals(NO_HEIR)) {
                 told = NO_HEIR;

@@ -449,17 +449,19 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
-    /** The replica of this node is removed, and waits for {@link #hasHeirAfter}. */
+    /** The replica of this node is removed, and waits for {@link #termOfHeirAfter}. */
     public void awaitHeir(long now) {
         if (phase == Phase.SERVING && calls.mayCall(now) && calls.isStale(SECOND / 5, now)) {
             calls.read(now);
         }
     }
 
-    /** Returns whether another leader has shown after that entry that it can write backups. */
-    public boolean hasHeirAfter(long index) {
+    /** Returns the term of another leader that has written a file after that entry; else 0. */
+    public long termOfHeirAfter(long index) {
         ClusterRecord record = calls.record();
-        return record != null && isCurrent() && record.leader != process && record.testedIndex >= index;
+        return record != null && isCurrent() && record.leader != process && record.testedIndex >= index
+                ? record.term
+                : 0;
     }
 
     private void wrote() {

@@ -131,17 +131,20 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         return core.mark();
     }
 
-    /** Returns whether the store needs no backup of this node, whose replica has left by then. */
-    boolean hasHeirAfter(long index) {
-        if (!core.hasWorked() || store == null || store.lastIndex() == 0 || core.hasHeirAfter(index)) {
-            return true;
-        } else if (!life.isChangingFiles()) {
-            core.awaitHeir(process.nowNanos());
-        }
-        return false;
+    boolean canSave() {
+        return core.hasWorked() && store != null && store.lastIndex() > 0;
     }
 
-    /** Returns false while this node writes that backup, or waits to try again. */
+    /** Also reads the record again while there is no such heir. */
+    long termOfHeirAfter(long index) {
+        long term = core.termOfHeirAfter(index);
+        if (term == 0 && !life.isChangingFiles()) {
+            core.awaitHeir(process.nowNanos());
+        }
+        return term;
+    }
+
+    /** Returns false while this node writes a backup, or waits to try again. */
     boolean hasSaved() {
         LocalReplicas replicas = life.replicas();
         return replicas == null || store == null || replicas.hasSaved(store);

@@ -97,9 +97,15 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
-    public boolean hasHeirAfter(long index) {
+    public boolean canSave() {
         Generations generations = life.generationsInStop();
-        return generations == null || generations.hasHeirAfter(index);
+        return generations != null && generations.canSave();
+    }
+
+    @Override
+    public long termOfHeirAfter(long index) {
+        Generations generations = life.generationsInStop();
+        return generations == null ? 0 : generations.termOfHeirAfter(index);
     }
 
     @Override

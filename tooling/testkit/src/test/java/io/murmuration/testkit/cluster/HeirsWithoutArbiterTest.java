@@ -173,6 +173,29 @@ class HeirsWithoutArbiterTest {
                 .isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void alsoIfTheLastInstanceThatCanSaveDoesNotRunThatGroup(boolean heirRunsItLate) {
+        List<Instance> old = launch(2, "old");
+        var memo = old.get(0).coordination.run(Memo.REPLICATED);
+        platform.await(memo.apply("first"));
+        Instance heir = launch(1, "new").get(0);
+        if (!heirRunsItLate) {
+            heir.coordination.run(Memo.REPLICATED);
+        }
+        platform.pass(A_WHILE);
+        platform.await(memo.apply("kept"));
+
+        platform.stop(List.of(old.get(0)));
+        heir.coordination.run(Memo.REPLICATED);
+        platform.pass(A_WHILE);
+        platform.stop(List.of(old.get(1)));
+        platform.crash(platform.running);
+
+        var next = platform.start(1).get(0).coordination.run(Memo.REPLICATED);
+        assertThat(platform.await(next.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+    }
+
     private void unblockTestFiles() throws IOException {
         for (String name : namesIn("folder", ".file")) {
             Files.move(top.resolve("folder").resolve(name), top.resolve(name));
@@ -198,6 +221,8 @@ class HeirsWithoutArbiterTest {
     void heirsThatCanSaveTheStoreCostNoBackupAndLittleTime(int instances) throws IOException {
         List<Instance> old = launch(instances, "old");
         launch(instances, "old");
+        platform.running.forEach(each -> each.coordination.run(Memo.REPLICATED));
+        platform.pass(A_WHILE);
         put(old.get(0), "kept");
         List<String> before = namesIn("folder", ".backup");
 

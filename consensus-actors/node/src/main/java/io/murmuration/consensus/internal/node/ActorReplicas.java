@@ -121,8 +121,8 @@ record ActorReplicas(
     }
 
     @Override
-    public boolean hasGroups() {
-        return !hosts.groups.withLogs().isEmpty();
+    public List<String> withLogs() {
+        return List.copyOf(hosts.groups.withLogs());
     }
 
     @Override
