@@ -263,7 +263,7 @@ public final class EntityTable {
         private long heapBytes;
         private long putBytes;
 
-        /** What an effect that it stands for would add beyond these shares. */
+        /** A trial counts these bytes of its effect beyond those in the shares. */
         private long otherBytes;
 
         private int count;

@@ -17,7 +17,7 @@ import io.murmuration.consensus.command.Output;
 public record Shortage(Need need, boolean isTick, long stateRevision, long lastMillis, int changedRuns, int idleRuns) {
 
     /**
-     * What an effect adds.
+     * The bytes that an effect adds.
      *
      * @param storeBytes as the quota of the store counts them
      * @param typeBytes those of them that belong to the type of its entity

@@ -67,7 +67,7 @@ public final class ClusterRecord {
     /** Of an entry that was committed by then, and so is in the log of each later leader. */
     long index;
 
-    /** Of an entry after which that leader has written a file to the arbiter; 0 for none. */
+    /** That leader has written a test file after it had applied this index; 0 for none. */
     long testedIndex;
 
     /** 0 for none. */

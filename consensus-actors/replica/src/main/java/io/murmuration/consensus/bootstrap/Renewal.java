@@ -33,7 +33,7 @@ final class Renewal {
 
     private QuietTimes askedBefore = QuietTimes.NONE;
 
-    /** What was applied when the last {@link FileTest} began that has passed; 0 for none. */
+    /** The applied index at the start of the last {@link FileTest} that passed; 0 for none. */
     private long testedIndex;
 
     Renewal(Arbitration.Settings settings, long process, long term, long now) {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transient node knows at a moment.
+ * The knowledge of a transient node at one moment.
  *
  * @param cluster to which it belongs; 0 for none
  * @param replicas that run on it, the store's first unless that was handed over

@@ -155,7 +155,7 @@ class HeirsWithoutArbiterTest {
         AtomicInteger acknowledged = new AtomicInteger();
 
         var left = old.process.leave();
-        // What an heir acknowledges later may be lost with it.
+        // Later writes reach only the heir, and may be lost with it.
         for (int i = 1; i <= (heirRunsIt ? 100 : 3_000) && !left.isDone(); i++) {
             int number = i;
             var unused = memo.apply(Integer.toString(number))

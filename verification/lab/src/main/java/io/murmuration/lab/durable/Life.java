@@ -23,7 +23,7 @@ final class Life {
     private record Waiting(
             Order order, long arrival, Step.@Nullable Settlement settlement, BiConsumer<Ending, Account> ended) {}
 
-    /** What a run of a handler that has found no room depends on. */
+    /** Two refusals are equal if nothing has changed between them. */
     private record Refusal(Bytes item, Shortage shortage, long takenBytes, long minute, long cutUntil) {}
 
     private final Bank bank;
