@@ -135,11 +135,13 @@ final class ConsensusReadiness {
                 : behind(store, leader.get());
     }
 
-    /** A node that finds no record, as in a move, does not know whether its leader has a lease. */
-    private static boolean mayPause(ClusterStore store) {
+    /** A node without an arbiter, or one that finds no record, does not know of a lease. */
+    private boolean mayPause(ClusterStore store) {
         return store.arbiter()
-                .filter(known -> known.leaseMillis() > 0 || known.generation() == 0)
-                .isPresent();
+                .map(known -> known.leaseMillis() > 0 || known.generation() == 0)
+                .orElseGet(() -> node.view().members().stream()
+                        .flatMap(member -> NodeAdvertisement.of(member).stream())
+                        .anyMatch(each -> each.arbiterMark() != 0));
     }
 
     /** A rollout must not replace the instances that can renew the lease by those that cannot. */

@@ -121,6 +121,23 @@ class ConsensusReadinessTest {
         assertThat(ready("?agreement", 503)).contains("may wait for the arbiter");
     }
 
+    @Test
+    void norIsANodeWithoutAnArbiter() throws IOException {
+        group(1, "voter");
+        String said = new NodeAdvertisement("h:1", 0xc1, 1, true, 3, NodeAdvertisement.State.INITIALISED, 2)
+                .as(NodeAdvertisement.Kind.TRANSIENT)
+                .withArbiterMark(0x0181)
+                .text();
+        Attributes attributes = new Attributes(
+                1, new Address("127.0.0.1", 7101), Map.of(NodeAdvertisement.ENDPOINT, said), Tags.none(), 1, 1);
+        Member leader = new Member(new NodeId("beta", 1), 0, MemberState.ALIVE, attributes);
+        node.view = StubNode.view(1, node.view.member("alpha").orElseThrow(), leader);
+        ready("?agreement", 200);
+
+        store.refusesReads = true;
+        assertThat(ready("?agreement", 503)).contains("may wait for the arbiter");
+    }
+
     /** Gives the group these voters beside the leader, and this node that role. */
     private void group(int others, String role) {
         List<ReplicaStatus> replicas = new ArrayList<>();
