@@ -80,6 +80,10 @@ public record Shortage(Need need, boolean isTick, long stateRevision, long lastM
      */
     Shortage at(long nowMillis, long revisionOfState, long longestMillis) {
         long pause = isChanged(revisionOfState) ? CHANGED_MILLIS << changedRuns : IDLE_MILLIS << idleRuns;
+        if (isTick && need.otherBytes > 0) {
+            // Only the sender knows the quota of the other type, so only a run finds a raised one.
+            pause = Math.min(pause, IDLE_MILLIS);
+        }
         return Math.abs(nowMillis - lastMillis) < Math.min(longestMillis, pause)
                 ? this
                 : new Shortage(Need.NONE, isTick, stateRevision, lastMillis, changedRuns, idleRuns);

@@ -49,6 +49,14 @@ class ShortageTest {
         assertThat(runs).isEqualTo(expected);
     }
 
+    @Test
+    void aRaisedQuotaOfAnotherTypeIsFoundWithinTenMinutesAfterALongWait() {
+        Shortage stored = new Shortage(new Shortage.Need(9, 9, 0, 5, 9, 100), true, STATE, START, 20, 0);
+
+        assertThat(stored.at(START + 599_000, STATE, DAY_MILLIS).needsRoom()).isTrue();
+        assertThat(stored.at(START + 600_000, STATE, DAY_MILLIS).needsRoom()).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({"1000, true", "700000, false"})
     void aClockThatWasAheadProlongsNoPause(long aheadMillis, boolean waits) {
