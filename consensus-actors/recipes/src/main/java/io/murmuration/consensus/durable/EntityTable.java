@@ -242,9 +242,6 @@ public final class EntityTable {
     private static final class Share {
         long limitBytes = Long.MAX_VALUE;
         long addedBytes;
-
-        /** Without what it replaces. */
-        long writtenBytes;
     }
 
     /** The changes of one command. */
@@ -369,6 +366,12 @@ public final class EntityTable {
         /** Counts the bytes of an effect, so that each limit treats this like that effect. */
         private void standFor(EntityKeys own, Shortage effect) {
             Shortage.Need need = effect.need();
+            if (need.otherBytes() > quotaOf(need.otherQuota())) {
+                // That type may have no key by which to find it.
+                throw CoordinationException.refused(
+                        Reason.QUOTA,
+                        need.otherBytes() + " bytes exceed the whole quota of another type: raise it (withQuota)");
+            }
             heapBytes += Math.max(0, need.heapBytes());
             shareOf(own).addedBytes += Math.max(0, need.typeBytes());
             for (EntityKeys type : need.otherBytes() > 0 ? EntityKeys.allIn(keys) : List.<EntityKeys>of()) {
@@ -574,10 +577,8 @@ public final class EntityTable {
             if (value.size() > Limits.VALUE_BYTES) {
                 throw CoordinationException.refused(Reason.TOO_LARGE, "a stored message has more than 1 MiB");
             }
-            Share share = shareOf(type);
             long bytes = Growth.OVERHEAD_BYTES + key.size() + value.size();
-            share.addedBytes += sign * bytes;
-            share.writtenBytes += Math.max(0, sign) * bytes;
+            shareOf(type).addedBytes += sign * bytes;
             heapBytes += sign * Growth.ofKey(key.size(), value.size(), false);
             putBytes += Math.max(0, sign) * Growth.ofKey(key.size(), value.size(), false);
         }
@@ -604,25 +605,10 @@ public final class EntityTable {
             long after = host.bytesOf(type.prefix()) + share.addedBytes;
             // A tick may only mark what a later one deletes.
             boolean marks = isTick && share.addedBytes <= MARK_BYTES && after <= host.quotaBytes() / 2;
-            return !isHousekeeping
-                    && !marks
-                    && (!settles || neverFits(share))
-                    && share.addedBytes > 0
-                    && after > share.limitBytes;
-        }
-
-        /** The default quota follows that of the store, which a full disk lowers for a while. */
-        private boolean neverFits(Share share) {
-            return share.writtenBytes > share.limitBytes && share.limitBytes != quotaOf(0);
+            return !isHousekeeping && !marks && !settles && share.addedBytes > 0 && after > share.limitBytes;
         }
 
         private CoordinationException full(EntityKeys type, Share share) {
-            if (neverFits(share)) {
-                return CoordinationException.refused(
-                        Reason.TOO_LARGE,
-                        share.writtenBytes + " bytes are more than the whole quota of the entities '" + type.type()
-                                + "': raise it (withQuota)");
-            }
             long ids = keys.count(KeyRange.prefix(type.expiries()));
             return CoordinationException.refused(
                     Reason.QUOTA,

@@ -298,16 +298,14 @@ class DurableEntitiesTest {
     }
 
     @Test
-    void anEffectThatIsLargerThanTheWholeQuotaFailsItsMessage() {
+    void anEffectThatIsLargerThanTheWholeQuotaIsSaved() {
         books.options = type -> type.withQuota(10_000);
         books.startAll().save("ann", "a".repeat(6_000));
         books.entity("ann").send(new Notebooks.Grow(6_000));
-        books.entity("ann").send(new Note("good"));
 
         pass(20);
 
-        assertThat(books.read("ann")).endsWith("a good");
-        assertThat(books.events.toString()).contains("more than the whole quota");
+        assertThat(books.read("ann")).isEqualTo("a".repeat(6_000) + " " + "x".repeat(6_000));
     }
 
     @Test

@@ -93,6 +93,18 @@ class WaitingForRoomTest {
     }
 
     @Test
+    void aReminderWhoseEffectExceedsAWholeQuotaIsNotSetAside() {
+        cluster.await(senders.entity("ann").send(new Remind("r", 1, "x".repeat(200_000))));
+        pass(1_300);
+        runs.clear();
+
+        pass(600);
+
+        assertThat(runs).hasSize(1);
+        assertThat(saved).isEmpty();
+    }
+
+    @Test
     void theDefaultQuotaSetsNoMessageAside() {
         EntityType<Command> type = EntityType.durable(
                 "large",
