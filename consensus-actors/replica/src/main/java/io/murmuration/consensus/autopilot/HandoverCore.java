@@ -190,7 +190,7 @@ public final class HandoverCore {
     /** The term of the leader that has shown since that it can write backups; 0 if none has. */
     private long heirTerm;
 
-    /** The relieved groups of which the node of that first leader has a replica. */
+    /** The relieved groups of which the node of that first leader has all that this one has. */
     private final Set<String> groupsAtLeader = new TreeSet<>();
 
     private int groups;
@@ -335,6 +335,9 @@ public final class HandoverCore {
         private long sinceNanos;
         private boolean keepsVote;
 
+        /** What the group had committed when this replica was first seen as removed; 0 before. */
+        private long removedIndex;
+
         Wait(Replicas replicas, Replica replica, boolean isStore, long now) {
             this.replicas = replicas;
             this.replica = replica;
@@ -422,20 +425,22 @@ public final class HandoverCore {
 
         private void removed(GroupStatus status) {
             GroupStatus store = removal;
+            removedIndex = removedIndex == 0 ? status.commitIndex() : removedIndex;
             if (isStore) {
                 removal = store == null ? status : store;
             } else if (store != null
                     && store.replicas().stream()
                             .filter(each -> each.address().replica() == store.leader())
-                            .anyMatch(leader ->
-                                    isActiveIn(status, leader.address().node()))) {
+                            .anyMatch(leader -> hasLog(status, leader.address().node()))) {
                 groupsAtLeader.add(replica.group());
             }
         }
 
-        private static boolean isActiveIn(GroupStatus group, String node) {
+        /** A replica that answers may still be receiving the state. */
+        private boolean hasLog(GroupStatus group, String node) {
             return group.replicas().stream()
-                    .anyMatch(each -> each.address().node().equals(node) && each.active());
+                    .anyMatch(each ->
+                            each.address().node().equals(node) && each.active() && each.matchIndex() >= removedIndex);
         }
 
         /** A follower may lead by the time that its request arrives, which a reseat refuses. */

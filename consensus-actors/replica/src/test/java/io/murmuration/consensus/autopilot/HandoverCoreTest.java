@@ -26,8 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A voter leaves. Its only partner has ended without a handover, and is no member any more. */
+/** A voter leaves. In most cases, its only partner has ended without a handover. */
 class HandoverCoreTest {
 
     private static final long SECOND = 1_000_000_000L;
@@ -76,8 +78,68 @@ class HandoverCoreTest {
         assertThat(leaver.keepsVote).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "8, true", "9, false"})
+    void itSavesAGroupUnlessItsHeirHasEachEntry(long indexOfHeir, boolean saves) {
+        Relieved leaver = new Relieved(indexOfHeir);
+
+        assertThat(leaver.leave()).isEqualTo("OUT at 0 s");
+        assertThat(leaver.hasSavedGroups).isEqualTo(saves);
+    }
+
+    /** Its heir n2 leads the store and can write backups. The other group has committed 9. */
+    private static final class Relieved extends Leaver {
+        private final long indexOfHeir;
+        private boolean hasLeftStore;
+        private boolean hasSavedGroups;
+
+        Relieved(long indexOfHeir) {
+            super(true, 0, 0);
+            this.indexOfHeir = indexOfHeir;
+        }
+
+        @Override
+        public void status(String endpoint, Duration within, Then<GroupStatus> then) {
+            List<ReplicaStatus> replicas = hasLeftStore
+                    ? List.of(
+                            new ReplicaStatus(new ReplicaAddress(3, "n3", "h:3"), "leader", 9, true, ""),
+                            new ReplicaStatus(PARTNER, "learner", indexOfHeir, true, "replicate"))
+                    : List.of(new ReplicaStatus(PARTNER, "leader", 9, true, ""));
+            long leader = replicas.get(0).address().replica();
+            GroupStatus status =
+                    new GroupStatus("any", 7, leader, "leader", leader, 2, 9, 9, 1, 9, 0, true, replicas, 1);
+            super.due.add(() -> then.take(status, null, super.now));
+        }
+
+        @Override
+        public void releaseStore() {
+            hasLeftStore = true;
+        }
+
+        @Override
+        public boolean canSave() {
+            return true;
+        }
+
+        @Override
+        public long termOfHeirAfter(long index) {
+            return 2;
+        }
+
+        @Override
+        public List<String> withLogs() {
+            return List.of("other");
+        }
+
+        @Override
+        public void saveGroups(Consumer<Boolean> then) {
+            hasSavedGroups = true;
+            then.accept(true);
+        }
+    }
+
     /** A node with the store and one other group, each of which it takes over at some second. */
-    private static final class Leaver implements HandoverCore.Node, HandoverCore.Replicas, GroupCalls {
+    private static class Leaver implements HandoverCore.Node, HandoverCore.Replicas, GroupCalls {
         private final boolean hasArbiter;
         private final long storeSecond;
         private final long otherSecond;

@@ -4,6 +4,7 @@ import static io.murmuration.testkit.cluster.ArbiterTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -194,6 +195,27 @@ class HeirsWithoutArbiterTest {
 
         var next = platform.start(1).get(0).coordination.run(Memo.REPLICATED);
         assertThat(platform.await(next.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInstanceKeepsALogThatItsBackupCouldNotRead(boolean isDamaged) {
+        Instance old = launch(1, "old").get(0);
+        List<Instance> all = List.of(old, launch(1, "new").get(0));
+        for (Instance each : all) {
+            platform.await(each.coordination.run(Memo.REPLICATED).apply("kept"));
+            platform.await(each.coordination.run(Memo.named("other")).apply("kept"));
+        }
+        platform.pass(A_WHILE);
+        if (isDamaged) {
+            old.disk.damage("memo");
+        }
+
+        platform.stop(List.of(old));
+
+        try (NodeDirectory files = old.disk.afterCrash().open()) {
+            assertThat(files.groups().contains("memo")).isEqualTo(isDamaged);
+        }
     }
 
     private void unblockTestFiles() throws IOException {

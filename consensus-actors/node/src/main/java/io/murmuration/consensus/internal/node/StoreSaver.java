@@ -220,12 +220,16 @@ final class StoreSaver {
         List<HostedReplica> open = host.groupsOfApplications();
         open.forEach(HostedReplica::drain);
         if (hasSavedGroups || !host.isRunning()) {
-            then.accept(hasSavedGroups);
+            then.accept(hasSavedAll());
         } else if (!open.isEmpty() || host.isActive()) {
             node.after(CATCHING_UP, () -> closeAndSaveAll(then));
         } else {
-            saveGroups(() -> then.accept(hasSavedGroups));
+            saveGroups(() -> then.accept(hasSavedAll()));
         }
+    }
+
+    private boolean hasSavedAll() {
+        return hasSavedGroups && !storage.hasUnreadLog();
     }
 
     private void saveGroups(Runnable then) {

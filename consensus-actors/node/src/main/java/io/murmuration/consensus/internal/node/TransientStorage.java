@@ -130,6 +130,9 @@ final class TransientStorage {
     /** Whether a backup of closed logs has left a group out. */
     private volatile boolean hasLeftOut;
 
+    /** Whether it has failed to read a log. */
+    private volatile boolean hasUnreadLog;
+
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
 
@@ -552,7 +555,10 @@ final class TransientStorage {
         FormerGroups groups = new FormerGroups(List.of(cluster), directory.folder());
         Spool parts = Spool.of(state.content(), directory.folder());
         try {
-            new FormerLogs(logs(), cluster).offerTo(groups, any -> false);
+            new FormerLogs(logs(), cluster).offerTo(groups, any -> {
+                hasUnreadLog = true;
+                return false;
+            });
             groups.removeIf(each -> GroupLogs.isReplaced(each, store, cluster));
             for (GroupLogs.State given :
                     BackupCollector.givenLogs(store, cluster).values()) {
@@ -871,17 +877,23 @@ final class TransientStorage {
     }
 
     /**
-     * Saves the closed logs of the store and the groups. Returns whether the backup has all, and
-     * whether others find it: a folder without a record may be an empty mount point.
+     * Saves the closed logs of the store and the groups. Returns whether the backup has all that
+     * can be read, and others find it: a folder without a record may be an empty mount point.
      */
     boolean saveGroups(long cluster, String node) throws IOException {
         hasLeftOut = false;
+        hasUnreadLog = false;
         boolean hasAll = leaveLogs(cluster, node, true) && !hasLeftOut;
         if (hasAll && !writer.await(() -> watched().hasRecord())) {
             LOG.error("the arbiter has no record, so other nodes may not find the logs of groups in its backup");
             return false;
         }
         return hasAll;
+    }
+
+    /** Returns whether that backup lacks a log that could not be read, whose files must stay. */
+    boolean hasUnreadLog() {
+        return hasUnreadLog;
     }
 
     /** The arbiter may have room for a part of that. The store comes first, as time is short. */
