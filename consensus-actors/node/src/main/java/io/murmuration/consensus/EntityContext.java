@@ -37,7 +37,8 @@ public interface EntityContext {
     /**
      * Sets a reminder, as {@link Effect#remind} does for a durable entity. The entity gets the
      * message at least once. Calls take effect in their order, and fail with {@link
-     * CoordinationException} after the slot has moved.
+     * CoordinationException} after the slot has moved. A call within the behavior counts as work
+     * for {@link #confirmAfter}.
      *
      * @throws UnsupportedOperationException in a durable entity
      */

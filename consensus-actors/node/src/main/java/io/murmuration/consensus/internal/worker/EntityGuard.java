@@ -13,6 +13,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.Ending;
+import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
@@ -78,6 +79,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private @Nullable CompletionStage<?> confirmation;
 
+    /** The thread that handles a message now. The callbacks of asks have this origin, too. */
+    private @Nullable Thread thread;
+
     /** Those that it has put into a stash; null for none. */
     private @Nullable StashedMessages stashed;
 
@@ -119,17 +123,41 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     @Override
     public CompletionStage<Void> remind(String name, Duration delay, Object message) {
-        return run.region.store().change(this, EffectPart.Remind.once(name, delay, message));
+        return change(EffectPart.Remind.once(name, delay, message));
     }
 
     @Override
     public CompletionStage<Void> remindEvery(String name, Duration period, Object message, MissedTicks missed) {
-        return run.region.store().change(this, EffectPart.Remind.every(name, period, message, missed));
+        return change(EffectPart.Remind.every(name, period, message, missed));
     }
 
     @Override
     public CompletionStage<Void> forget(String name) {
-        return run.region.store().change(this, new EffectPart.Forget(name));
+        return change(new EffectPart.Forget(name));
+    }
+
+    /** A reminder that sets itself again would end if it were deleted before that is stored. */
+    private CompletionStage<Void> change(EffectPart part) {
+        CompletionStage<Void> written = run.region.store().change(this, part);
+        if (Thread.currentThread().equals(thread) && Origin.CURRENT.get() == this) {
+            confirmAfter(written);
+        }
+        return written;
+    }
+
+    /**
+     * Returns whether this thread finishes stored work, which the quota of that type must not hold
+     * up: a backlog may be what fills it. A reminder may come again, so it passes only the quota of
+     * its own type, and a repeated one none.
+     */
+    static boolean finishesWork(String type) {
+        if (!(Origin.CURRENT.get() instanceof EntityGuard guard)
+                || !Thread.currentThread().equals(guard.thread)) {
+            return false;
+        }
+        boolean isOwn = guard.run.region.type().name().equals(type);
+        Step.Settlement item = guard.stored == null ? null : guard.stored.settlement();
+        return item == null ? isOwn && guard.stashed != null : !item.isOfReminder() || (isOwn && item.next() == null);
     }
 
     @Override
@@ -246,6 +274,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         run.busy().enter();
         run.begin(this);
+        Thread outer = thread;
+        thread = Thread.currentThread();
         try {
             if (!isValid()) {
                 return expired();
@@ -262,6 +292,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         } catch (Throwable e) {
             return failed(e);
         } finally {
+            thread = outer;
             run.end();
         }
     }

@@ -63,6 +63,13 @@ final class EntityStore {
         return new Target(type.name(), type.slots(), type.durability() != null, type.quotaBytes(), id);
     }
 
+    /** Returns the target of a write that an application calls for, outside of an effect. */
+    private Target targetOfCall(String id) {
+        return EntityGuard.finishesWork(type.name())
+                ? new Target(type.name(), type.slots(), type.durability() != null, Long.MAX_VALUE, id)
+                : target(id);
+    }
+
     <T> CompletionStage<T> read(EntityQuery query, Function<byte[], T> decode) {
         return store.query(ReadMode.LINEARIZABLE, () -> EntityCodec.encode(query), decode);
     }
@@ -77,7 +84,7 @@ final class EntityStore {
             return writeInOrder(
                     new Subject(id, null),
                     new EntityCommand.Send(
-                            target(id), messageId, payload(message, Tracing.current()), node.wallMillis()));
+                            targetOfCall(id), messageId, payload(message, Tracing.current()), node.wallMillis()));
         } catch (Packing.Refused refused) {
             return CompletableFuture.failedStage(refused.exception());
         }
@@ -99,7 +106,7 @@ final class EntityStore {
     private CompletionStage<Void> change(EntityContext entity, Step.Reminder reminder) {
         return writeInOrder(
                 new Subject(entity.id(), reminder.name()),
-                new Step(target(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder)));
+                new Step(targetOfCall(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder)));
     }
 
     private CompletionStage<Void> writeInOrder(Subject subject, EntityCommand command) {

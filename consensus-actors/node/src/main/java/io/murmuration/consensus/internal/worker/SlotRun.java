@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.entity.Entity;
@@ -116,13 +117,17 @@ final class SlotRun implements Origin {
                 region.asks(entity, false);
             }
         });
-        work.whenComplete((done, failure) -> {
-            message.end(
-                    failure == null
-                            ? Ending.HANDLED
-                            : Ending.failed(
-                                    Loss.unknown(Reason.MACHINE, Packing.describe(GroupClient.causeOf(failure)))));
-        });
+        work.whenComplete((done, failure) ->
+                message.end(failure == null ? Ending.HANDLED : endingOf(GroupClient.causeOf(failure))));
+    }
+
+    /** A quota or an outage is not the fault of the message. */
+    private static Ending endingOf(Throwable failure) {
+        String why = Packing.describe(failure);
+        return failure instanceof CoordinationException refused
+                        && (refused.reason() == Reason.QUOTA || refused.reason() == Reason.NO_QUORUM)
+                ? Ending.postponed(Loss.unknown(refused.reason(), why))
+                : Ending.failed(Loss.unknown(Reason.MACHINE, why));
     }
 
     /** A life has ended. */

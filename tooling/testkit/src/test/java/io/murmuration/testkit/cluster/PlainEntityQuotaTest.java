@@ -1,0 +1,127 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.membership.WireMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Entities that are not durable set reminders and send messages while a quota is used up. */
+@Tag("cluster")
+class PlainEntityQuotaTest {
+
+    private static final String LARGE = "x".repeat(60_000);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    record Order(String kind, String text) implements WireMessage {}
+
+    private final Cluster cluster =
+            Cluster.start(new ClusterSettings(1, 1, "murmuration.consensus.store.quota = 1 MiB"));
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Boolean> held = new CompletableFuture<>();
+    private final Entities<Order> receivers = entities("receivers");
+    private final Entities<Order> senders = entities("senders");
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private Entities<Order> entities(String name) {
+        EntityType<Order> type = EntityType.of(name, Order.class, 1, this::behavior);
+        return cluster.node(1).coordination().entities(type.withQuota(100_000));
+    }
+
+    private Behavior<Order> behavior(EntityContext entity) {
+        return Behaviors.receiveMessage(order -> {
+            Order arrival = new Order("arrived", order.text());
+            switch (order.kind()) {
+                case "hold" -> entity.confirmAfter(held);
+                case "forward" -> entity.confirmAfter(receivers.entity("bob").send(arrival));
+                case "remind" -> entity.remind("r", SECOND, arrival);
+                case "forward later" -> entity.remind("r", SECOND, new Order("forward", order.text()));
+                case "tick" -> entity.remind("r", SECOND, order);
+                default -> {}
+            }
+            log.add(order.kind());
+            return Behaviors.same();
+        });
+    }
+
+    private void send(Entities<Order> to, String id, String kind, String text) {
+        cluster.await(to.entity(id).send(new Order(kind, text)));
+    }
+
+    private void pass(int seconds) {
+        cluster.time().advance(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void theWorkOfAMessagePassesTheQuotaThatTheMessageFills() {
+        send(senders, "ann", "remind", LARGE);
+        pass(5);
+
+        assertThat(log).containsExactly("remind", "arrived");
+    }
+
+    @Test
+    void alsoThatOfAnotherType() {
+        send(receivers, "filler", "hold", LARGE);
+        send(senders, "ann", "forward", LARGE);
+        pass(5);
+
+        assertThat(log).containsExactly("hold", "forward", "arrived");
+    }
+
+    @Test
+    void aReminderWaitsForTheQuotaOfAnotherTypeAndIsNotSetAside() {
+        send(receivers, "filler", "hold", LARGE);
+        send(senders, "ann", "forward later", LARGE);
+        pass(120);
+        assertThat(log).doesNotContain("arrived");
+
+        held.complete(true);
+        pass(30);
+
+        assertThat(log).containsOnlyOnce("arrived");
+    }
+
+    @Test
+    void aReminderThatSetsItselfAgainGoesOnInAFullStore() {
+        send(senders, "ann", "tick", "x".repeat(20_000));
+        pass(2);
+        for (int bytes = 1 << 19; bytes > 100; bytes /= 2) {
+            var unused = cluster.node(1).coordination().kv().put("filler" + bytes, "x".repeat(bytes));
+            pass(1);
+        }
+        pass(60);
+        log.clear();
+
+        pass(10);
+
+        assertThat(log).hasSizeBetween(9, 11);
+    }
+
+    @Test
+    void aMessageComesAgainIfItsReminderWasRefused() {
+        cluster.await(cluster.node(1).coordination().kv().put("filler", "x".repeat(880_000)));
+        send(senders, "ann", "remind", LARGE);
+        pass(120);
+        assertThat(log).doesNotContain("arrived");
+
+        cluster.await(cluster.node(1).coordination().kv().delete("filler"));
+        pass(30);
+
+        assertThat(log).containsOnlyOnce("arrived");
+    }
+}
