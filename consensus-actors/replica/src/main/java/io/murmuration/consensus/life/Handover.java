@@ -124,7 +124,8 @@ final class Handover implements HandoverCore.Node {
     public void notSaved() {
         process.log(
                 Level.ERROR,
-                "this node keeps its files, as no backup has all of them, and no heir has shown that it can write one");
+                "this node keeps its files, as no backup has all of them, and no heir has shown that it can save them:"
+                        + " if the other instances are lost, start this one before any new one");
     }
 
     @Override

@@ -218,6 +218,27 @@ class HeirsWithoutArbiterTest {
         }
     }
 
+    @Test
+    void theOnlyLogOfAGroupCountsAlsoIfItWasLateForACluster() {
+        Instance first = launch(1, "old").get(0);
+        Instance other = launch(1, "old").get(0);
+        platform.await(first.coordination.run(Memo.REPLICATED).apply("kept"));
+        platform.crash(List.of(first));
+        platform.pass(A_WHILE);
+        platform.stop(List.of(other));
+        Instance founder = platform.start(1).get(0);
+        Instance late = platform.restart(first);
+        platform.pass(A_WHILE);
+
+        platform.stop(List.of(founder));
+        platform.stop(List.of(late));
+        Instance again = platform.restart(late);
+        platform.pass(A_WHILE);
+
+        assertThat(platform.await(again.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                .isEqualTo("kept");
+    }
+
     private void unblockTestFiles() throws IOException {
         for (String name : namesIn("folder", ".file")) {
             Files.move(top.resolve("folder").resolve(name), top.resolve(name));

@@ -761,7 +761,24 @@ final class TransientStorage {
             boolean followsLogs = followsLogs(backup, former);
             groups.removeIf(each ->
                     followsLogs || (backup.isFinal() && !backup.missing().contains(each.name())));
+            if (!followsLogs
+                    && !groups.clusters().isEmpty()
+                    && !backup.missing().isEmpty()) {
+                addEarlierLogs(groups, former, backup.missing());
+            }
         }
+    }
+
+    /** This node may have come too late for an earlier claim, with all that is left of a group. */
+    private void addEarlierLogs(FormerGroups groups, ClusterRecord former, List<String> missing) {
+        FormerGroups earlier = new FormerGroups(former.formers(), directory.folder());
+        for (long cluster : former.formers()) {
+            if (!groups.clusters().contains(cluster)) {
+                new FormerLogs(logs(), cluster).offerTo(earlier, any -> false);
+            }
+        }
+        earlier.removeIf(each -> !missing.contains(each.name()));
+        groups.takeSpares(earlier);
     }
 
     /** An operator has brought or chosen such a backup, or nodes of milestone 4 have written it. */
