@@ -38,7 +38,8 @@ public interface EntityContext {
      * Sets a reminder, as {@link Effect#remind} does for a durable entity. The entity gets the
      * message at least once. Calls take effect in their order, and fail with {@link
      * CoordinationException} after the slot has moved. A call within the behavior counts as work
-     * for {@link #confirmAfter}.
+     * for {@link #confirmAfter}. One for the reminder that is being handled completes at once, and
+     * is stored when that counts as handled.
      *
      * @throws UnsupportedOperationException in a durable entity
      */

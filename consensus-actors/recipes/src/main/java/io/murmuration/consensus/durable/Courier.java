@@ -628,7 +628,11 @@ public final class Courier {
     }
 
     private void write(Visit visit, Step.Settlement settlement) {
-        effects.write(new Step(targets.apply(visit.id), guard, Step.ANY, settlement, Step.Change.NONE));
+        write(visit, settlement, Step.Change.NONE);
+    }
+
+    private void write(Visit visit, Step.Settlement settlement, Step.Change change) {
+        effects.write(new Step(targets.apply(visit.id), guard, Step.ANY, settlement, change));
     }
 
     /** Takes how a delivery has ended. */
@@ -650,7 +654,7 @@ public final class Courier {
                 settleTrial(visit);
                 settled(visit, nowMillis);
             }
-            case HANDLED -> write(visit, item.handled(deliveredMillis));
+            case HANDLED -> write(visit, item.handled(deliveredMillis), ending.change());
             case GONE -> lookAgain(visit, nowMillis);
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
             case FATAL -> postpone(visit, ending.why(), nowMillis);

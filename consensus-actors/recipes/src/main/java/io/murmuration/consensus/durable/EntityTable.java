@@ -213,7 +213,16 @@ public final class EntityTable {
             if (changes.isHousekeeping) {
                 return Growth.of(bytes, Reserve.WORK);
             }
-            return changes.settles ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2) : Growth.of(bytes);
+            return changes.settles || isFinishing()
+                    ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2)
+                    : Growth.of(bytes);
+        }
+
+        private boolean isFinishing() {
+            Target entity = command instanceof Step step
+                    ? step.entity()
+                    : command instanceof EntityCommand.Send send ? send.to() : null;
+            return entity != null && entity.quotaBytes() == Target.FINISHING;
         }
 
         @Override

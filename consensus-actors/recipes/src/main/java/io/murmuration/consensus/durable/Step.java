@@ -65,6 +65,10 @@ public record Step(
             this(name, revision, next, error, false);
         }
 
+        public boolean isOfReminder(String reminder) {
+            return name.equals(EntityKeys.reminder(reminder));
+        }
+
         public boolean isOfReminder() {
             return name.startsWith(EntityKeys.REMINDER);
         }

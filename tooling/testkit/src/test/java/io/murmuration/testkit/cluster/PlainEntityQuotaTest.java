@@ -15,6 +15,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entities that are not durable set reminders and send messages while a quota is used up. */
 @Tag("cluster")
@@ -49,8 +51,20 @@ class PlainEntityQuotaTest {
                 case "hold" -> entity.confirmAfter(held);
                 case "forward" -> entity.confirmAfter(receivers.entity("bob").send(arrival));
                 case "remind" -> entity.remind("r", SECOND, arrival);
+                case "remind much" -> entity.remind("r", SECOND, new Order("arrived", LARGE.repeat(4)));
                 case "forward later" -> entity.remind("r", SECOND, new Order("forward", order.text()));
                 case "tick" -> entity.remind("r", SECOND, order);
+                case "note" -> entity.remind("n" + log.size() % 50, Duration.ofDays(1), new Order("arrived", ""));
+                case "renew" -> {
+                    entity.forget("r");
+                    entity.remindEvery("r", SECOND, order);
+                }
+                case "count" -> {
+                    Order next = new Order("count", order.text() + "i");
+                    entity.confirmAfter(receivers.entity("bob").send(new Order(order.text(), LARGE)));
+                    entity.remind("r", SECOND, next);
+                }
+                case "count later" -> entity.remind("r", SECOND, new Order("count", "i"));
                 default -> {}
             }
             log.add(order.kind());
@@ -96,14 +110,47 @@ class PlainEntityQuotaTest {
         assertThat(log).containsOnlyOnce("arrived");
     }
 
-    @Test
-    void aReminderThatSetsItselfAgainGoesOnInAFullStore() {
-        send(senders, "ann", "tick", "x".repeat(20_000));
-        pass(2);
-        for (int bytes = 1 << 19; bytes > 100; bytes /= 2) {
+    private void fillTheStore() {
+        for (int bytes = 1 << 19; bytes > 10; bytes /= 2) {
             var unused = cluster.node(1).coordination().kv().put("filler" + bytes, "x".repeat(bytes));
             pass(1);
         }
+    }
+
+    @Test
+    void itKeepsItsPlaceAlsoIfItsBehaviorHasSetItAgain() {
+        send(receivers, "filler", "hold", LARGE);
+        send(senders, "ann", "count later", "");
+        pass(60);
+
+        held.complete(true);
+        pass(30);
+
+        assertThat(log).filteredOn(kind -> kind.startsWith("i")).startsWith("i", "ii", "iii");
+    }
+
+    @Test
+    void aBacklogThatSetsRemindersIsHandledInAFullStore() {
+        send(senders, "ann", "hold", "");
+        for (int i = 0; i < 15; i++) {
+            send(senders, "ann", "note", "x".repeat(5_000));
+        }
+        fillTheStore();
+
+        held.complete(true);
+        pass(5);
+
+        assertThat(log).filteredOn("note"::equals).hasSize(15);
+        assertThat(cluster.await(cluster.node(1).coordination().kv().put("more", "x".repeat(30_000))))
+                .isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tick", "renew"})
+    void aReminderThatSetsItselfAgainGoesOnInAFullStore(String kind) {
+        send(senders, "ann", kind, "x".repeat(20_000));
+        pass(2);
+        fillTheStore();
         pass(60);
         log.clear();
 
@@ -114,12 +161,14 @@ class PlainEntityQuotaTest {
 
     @Test
     void aMessageComesAgainIfItsReminderWasRefused() {
-        cluster.await(cluster.node(1).coordination().kv().put("filler", "x".repeat(880_000)));
-        send(senders, "ann", "remind", LARGE);
+        send(senders, "ann", "hold", "");
+        send(senders, "ann", "remind much", "");
+        fillTheStore();
+        held.complete(true);
         pass(120);
-        assertThat(log).doesNotContain("arrived");
+        assertThat(log).contains("remind much").doesNotContain("arrived");
 
-        cluster.await(cluster.node(1).coordination().kv().delete("filler"));
+        cluster.await(cluster.node(1).coordination().kv().delete("filler" + (1 << 19)));
         pass(30);
 
         assertThat(log).containsOnlyOnce("arrived");

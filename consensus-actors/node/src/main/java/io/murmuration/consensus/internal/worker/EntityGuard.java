@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.entity.Delivery;
@@ -57,6 +58,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private static final long TURN_NANOS = 200_000;
 
+    /** The store may refuse a larger reminder for good, which its caller must be told. */
+    private static final int MOST_SUCCESSOR_BYTES = Limits.VALUE_BYTES - 8_192;
+
     /** The first of the messages that are held may have its turn. */
     private enum Resume {
         INSTANCE
@@ -78,6 +82,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private EntityMessage.@Nullable Stored stored;
 
     private @Nullable CompletionStage<?> confirmation;
+
+    /** What the behavior has made of the reminder that it handles; null to leave that alone. */
+    private Step.@Nullable Reminder successor;
 
     /** The thread that handles a message now. The callbacks of asks have this origin, too. */
     private @Nullable Thread thread;
@@ -136,13 +143,35 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return change(new EffectPart.Forget(name));
     }
 
-    /** A reminder that sets itself again would end if it were deleted before that is stored. */
     private CompletionStage<Void> change(EffectPart part) {
-        CompletionStage<Void> written = run.region.store().change(this, part);
-        if (Thread.currentThread().equals(thread) && Origin.CURRENT.get() == this) {
+        Step.Reminder reminder;
+        try {
+            reminder = run.region.store().reminder(part);
+        } catch (Packing.Refused refused) {
+            return awaited(CompletableFuture.failedStage(refused.exception()));
+        }
+        if (!isInBehavior() || stored == null || !stored.settlement().isOfReminder(reminder.name())) {
+            return awaited(run.region.store().change(this, reminder));
+        } else if (reminder.value() != null
+                && reminder.value().message().bytes().size() > MOST_SUCCESSOR_BYTES) {
+            successor = null;
+            return awaited(run.region.store().change(this, reminder));
+        }
+        // It stays stored until then. Written now, it could not come again if its work fails.
+        successor = reminder;
+        return CompletableFuture.completedStage(null);
+    }
+
+    /** A stored message would not come again if it ended before its reminders are stored. */
+    private CompletionStage<Void> awaited(CompletionStage<Void> written) {
+        if (isInBehavior()) {
             confirmAfter(written);
         }
         return written;
+    }
+
+    private boolean isInBehavior() {
+        return Thread.currentThread().equals(thread) && Origin.CURRENT.get() == this;
     }
 
     /**
@@ -151,8 +180,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
      * its own type, and a repeated one none.
      */
     static boolean finishesWork(String type) {
-        if (!(Origin.CURRENT.get() instanceof EntityGuard guard)
-                || !Thread.currentThread().equals(guard.thread)) {
+        if (!(Origin.CURRENT.get() instanceof EntityGuard guard) || !guard.isInBehavior()) {
             return false;
         }
         boolean isOwn = guard.run.region.type().name().equals(type);
@@ -232,10 +260,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         stored = null;
         CompletionStage<?> work = confirmation;
         confirmation = null;
+        Ending done = successor == null ? Ending.HANDLED : Ending.handled(successor);
+        successor = null;
         if (own != null && loss == null && work != null) {
-            run.confirmAfter(entity, own, work);
+            run.confirmAfter(entity, own, work, done);
         } else if (own != null && loss == null) {
-            own.end(Ending.HANDLED);
+            own.end(done);
         } else if (own != null && loss != null && !loss.equals(INTERRUPTED) && !loss.equals(NOT_WRITTEN)) {
             own.end(Ending.failed(loss));
         }
@@ -451,6 +481,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         CompletionStage<?> work = end.get();
         if (work != null) {
             addConfirmation(work);
+            if (successor != null) {
+                // A later delivery may confirm one that is stashed, and would not know of this.
+                addConfirmation(run.region.store().change(this, successor));
+                successor = null;
+            }
         } else if (stashed != null && stashed.isEmpty()) {
             stashed = null;
         }

@@ -60,14 +60,16 @@ final class EntityStore {
     }
 
     Target target(String id) {
-        return new Target(type.name(), type.slots(), type.durability() != null, type.quotaBytes(), id);
+        return target(id, Math.min(type.quotaBytes(), Target.FINISHING - 1));
+    }
+
+    private Target target(String id, long quotaBytes) {
+        return new Target(type.name(), type.slots(), type.durability() != null, quotaBytes, id);
     }
 
     /** Returns the target of a write that an application calls for, outside of an effect. */
     private Target targetOfCall(String id) {
-        return EntityGuard.finishesWork(type.name())
-                ? new Target(type.name(), type.slots(), type.durability() != null, Long.MAX_VALUE, id)
-                : target(id);
+        return EntityGuard.finishesWork(type.name()) ? target(id, Target.FINISHING) : target(id);
     }
 
     <T> CompletionStage<T> read(EntityQuery query, Function<byte[], T> decode) {
@@ -90,20 +92,12 @@ final class EntityStore {
         }
     }
 
-    /** Sets or cancels a reminder outside of an effect. */
-    CompletionStage<Void> change(EntityContext entity, EffectPart part) {
-        try {
-            return change(entity, reminder(part));
-        } catch (Packing.Refused refused) {
-            return CompletableFuture.failedStage(refused.exception());
-        }
-    }
-
     CompletionStage<Void> keepAlive(EntityContext entity, boolean wanted) {
         return change(entity, new Step.Reminder("", wanted ? Pending.KEEP_ALIVE : null));
     }
 
-    private CompletionStage<Void> change(EntityContext entity, Step.Reminder reminder) {
+    /** Sets or cancels a reminder outside of an effect. */
+    CompletionStage<Void> change(EntityContext entity, Step.Reminder reminder) {
         return writeInOrder(
                 new Subject(entity.id(), reminder.name()),
                 new Step(targetOfCall(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder)));
@@ -156,7 +150,7 @@ final class EntityStore {
         return new Step.Change(effect.deletes(), state, reminders, sends);
     }
 
-    private Step.Reminder reminder(EffectPart part) throws Packing.Refused {
+    Step.Reminder reminder(EffectPart part) throws Packing.Refused {
         if (!(part instanceof EffectPart.Remind remind)) {
             return new Step.Reminder(((EffectPart.Forget) part).name(), null);
         }
