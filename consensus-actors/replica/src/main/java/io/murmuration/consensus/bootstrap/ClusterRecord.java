@@ -178,11 +178,6 @@ public final class ClusterRecord {
         return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
     }
 
-    /** Returns the clusters before this one, the newest first. */
-    public List<Long> formers() {
-        return List.copyOf(formers);
-    }
-
     /** Returns whether the cluster had committed more than a backup of it has. */
     boolean isAheadOf(Saved saved) {
         return term > saved.term() || index > saved.index();

@@ -627,18 +627,22 @@ public final class NodeDirectory implements AutoCloseable {
     /**
      * Deletes the folders with the former clusters of a transient node, apart from the last two.
      * Such a node changes its cluster without a person, who would delete them.
+     *
+     * @return their names
      */
     @InternalApi
-    public synchronized void deleteOldAside() throws IOException {
+    public synchronized List<String> deleteOldAside() throws IOException {
         List<String> whole = new ArrayList<>();
         for (String each : place.asides()) {
             if (place.has(each + "/" + NODE)) {
                 whole.add(each);
             }
         }
-        for (String each : whole.subList(0, Math.max(0, whole.size() - 2))) {
+        List<String> old = whole.subList(0, Math.max(0, whole.size() - 2));
+        for (String each : old) {
             place.delete(each);
         }
+        return old;
     }
 
     /**

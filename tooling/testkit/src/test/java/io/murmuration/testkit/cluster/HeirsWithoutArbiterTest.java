@@ -219,24 +219,24 @@ class HeirsWithoutArbiterTest {
     }
 
     @Test
-    void theOnlyLogOfAGroupCountsAlsoIfItWasLateForACluster() {
+    void aLostGroupMakesNoCrashLoopOfOrderlyRestarts() throws IOException {
         Instance first = launch(1, "old").get(0);
         Instance other = launch(1, "old").get(0);
-        platform.await(first.coordination.run(Memo.REPLICATED).apply("kept"));
+        platform.await(first.coordination.run(Memo.REPLICATED).apply("lost"));
         platform.crash(List.of(first));
         platform.pass(A_WHILE);
         platform.stop(List.of(other));
-        Instance founder = platform.start(1).get(0);
-        Instance late = platform.restart(first);
+        platform.stop(platform.start(1));
+        Instance last = platform.start(1).get(0);
         platform.pass(A_WHILE);
+        List<String> before = namesIn("folder", ".backup");
 
-        platform.stop(List.of(founder));
-        platform.stop(List.of(late));
-        Instance again = platform.restart(late);
-        platform.pass(A_WHILE);
+        for (int i = 0; i < 5; i++) {
+            put(last, "value" + i);
+            platform.pass(A_WHILE);
+        }
 
-        assertThat(platform.await(again.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
-                .isEqualTo("kept");
+        assertThat(namesIn("folder", ".backup")).containsExactlyInAnyOrderElementsOf(before);
     }
 
     private void unblockTestFiles() throws IOException {

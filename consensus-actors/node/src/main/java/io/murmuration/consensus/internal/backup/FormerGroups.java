@@ -62,9 +62,6 @@ public final class FormerGroups {
 
     private final Map<String, Copy> best = new TreeMap<>();
 
-    /** States from before those clusters. Each counts only for a group that has no other. */
-    private final Map<String, Copy> spares = new TreeMap<>();
-
     private final List<Long> clusters;
     private final @Nullable Path folder;
 
@@ -121,12 +118,6 @@ public final class FormerGroups {
         }
     }
 
-    /** Takes the states of earlier clusters over. Their terms say nothing beside later ones. */
-    public void takeSpares(FormerGroups earlier) {
-        spares.putAll(earlier.best);
-        earlier.best.clear();
-    }
-
     /** Reads a state, and offers it. */
     public void offer(FrozenGroup state, long cluster, long replica, String origin) {
         Backup.Group group = new Backup.Group(state.group(), state.index(), state.term(), state.version());
@@ -177,8 +168,6 @@ public final class FormerGroups {
 
     public void clear() {
         removeIf(any -> true);
-        spares.values().forEach(each -> each.parts().clear());
-        spares.clear();
     }
 
     /** Returns the states, ordered by their groups. */
@@ -207,7 +196,6 @@ public final class FormerGroups {
 
     /** Creates the log of each group, with this node as its only voter. It uses the parts up. */
     public void continueIn(NewCluster cluster, ReplicaAddress self) {
-        spares.forEach(best::putIfAbsent);
         for (Copy each : best.values()) {
             FrozenGroup state = each.frozen();
             SnapshotMeta meta = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);

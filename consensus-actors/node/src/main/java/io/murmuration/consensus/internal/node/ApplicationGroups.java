@@ -493,8 +493,7 @@ final class ApplicationGroups {
                 LOG.error(
                         "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"
                                 + " have its log; if most of its voters are gone for good, restore a backup that has"
-                                + " the group, or use another name; transient instances continue it from an old log if"
-                                + " you stop them all, and first start the one that has that log\"",
+                                + " the group, or use another name\"",
                         each.name);
             }
             watch(each, term, looks + 1);

@@ -257,6 +257,9 @@ final class ArbiterClient implements ArbiterCalls {
             /** The last one in a crash loop. The next replaces it, so that older ones stay. */
             private @Nullable Saved extra;
 
+            /** The groups that it misses. It stays if the next one misses another. */
+            private List<String> missing = List.of();
+
             @Override
             public Optional<Instant> newest() throws IOException {
                 return backups.newest();
@@ -290,7 +293,9 @@ final class ArbiterClient implements ArbiterCalls {
                 }
                 backups.refuseIfForeign(backup, recorded());
                 Written written = backups.save(backup, bytes -> {});
-                boolean replaces = isAwaited() && backup.head().missing().isEmpty();
+                boolean replaces =
+                        isAwaited() && missing.containsAll(backup.head().missing());
+                missing = backup.head().missing();
                 Written next = replaces && extra != null ? written.replacing(extra) : written;
                 extra = isAwaited() ? written.saved() : null;
                 node.execute(() -> saved.accept(new Kept(next, backup.revision())));

@@ -187,7 +187,9 @@ final class TransientStorage {
 
     private void deleteOldAside() {
         try {
-            directory.deleteOldAside();
+            for (String folder : directory.deleteOldAside()) {
+                LOG.warn("the files of a former cluster are deleted, as two later ones are kept: folder={}", folder);
+            }
         } catch (IOException e) {
             LOG.warn("the files of former clusters were not deleted: reason={}", FileErrors.text(e));
         }
@@ -761,24 +763,7 @@ final class TransientStorage {
             boolean followsLogs = followsLogs(backup, former);
             groups.removeIf(each ->
                     followsLogs || (backup.isFinal() && !backup.missing().contains(each.name())));
-            if (!followsLogs
-                    && !groups.clusters().isEmpty()
-                    && !backup.missing().isEmpty()) {
-                addEarlierLogs(groups, former, backup.missing());
-            }
         }
-    }
-
-    /** This node may have come too late for an earlier claim, with all that is left of a group. */
-    private void addEarlierLogs(FormerGroups groups, ClusterRecord former, List<String> missing) {
-        FormerGroups earlier = new FormerGroups(former.formers(), directory.folder());
-        for (long cluster : former.formers()) {
-            if (!groups.clusters().contains(cluster)) {
-                new FormerLogs(logs(), cluster).offerTo(earlier, any -> false);
-            }
-        }
-        earlier.removeIf(each -> !missing.contains(each.name()));
-        groups.takeSpares(earlier);
     }
 
     /** An operator has brought or chosen such a backup, or nodes of milestone 4 have written it. */
