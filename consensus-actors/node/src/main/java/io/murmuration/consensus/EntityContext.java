@@ -39,7 +39,7 @@ public interface EntityContext {
      * message at least once. Calls take effect in their order, and fail with {@link
      * CoordinationException} after the slot has moved. A call within the behavior counts as work
      * for {@link #confirmAfter}. One for the reminder that is being handled completes at once, and
-     * is stored when that counts as handled.
+     * is stored only if the behavior and that work succeed.
      *
      * @throws UnsupportedOperationException in a durable entity
      */

@@ -628,11 +628,7 @@ public final class Courier {
     }
 
     private void write(Visit visit, Step.Settlement settlement) {
-        write(visit, settlement, Step.Change.NONE);
-    }
-
-    private void write(Visit visit, Step.Settlement settlement, Step.Change change) {
-        effects.write(new Step(targets.apply(visit.id), guard, Step.ANY, settlement, change));
+        effects.write(new Step(targets.apply(visit.id), guard, Step.ANY, settlement, Step.Change.NONE));
     }
 
     /** Takes how a delivery has ended. */
@@ -654,7 +650,7 @@ public final class Courier {
                 settleTrial(visit);
                 settled(visit, nowMillis);
             }
-            case HANDLED -> write(visit, item.handled(deliveredMillis), ending.change());
+            case HANDLED -> write(visit, item.handled(deliveredMillis));
             case GONE -> lookAgain(visit, nowMillis);
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
             case FATAL -> postpone(visit, ending.why(), nowMillis);

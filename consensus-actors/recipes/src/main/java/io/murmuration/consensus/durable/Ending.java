@@ -9,13 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param loss what its sender is told; null if it has taken effect
  * @param shortage of the effect of a reminder or a stored message
- * @param change what the step that settles a handled reminder does to that reminder
  */
-public record Ending(Kind kind, @Nullable Loss loss, Shortage shortage, Step.Change change) {
-
-    public Ending(Kind kind, @Nullable Loss loss, Shortage shortage) {
-        this(kind, loss, shortage, Step.Change.NONE);
-    }
+public record Ending(Kind kind, @Nullable Loss loss, Shortage shortage) {
 
     public Ending(Kind kind, @Nullable Loss loss) {
         this(kind, loss, Shortage.NONE);
@@ -41,11 +36,6 @@ public record Ending(Kind kind, @Nullable Loss loss, Shortage shortage, Step.Cha
     public static final Ending HANDLED = new Ending(Kind.HANDLED, null);
     public static final Ending GONE = new Ending(Kind.GONE, Loss.dropped(Reason.NOT_KEPT, "it is stored no longer"));
     public static final Ending FATAL = new Ending(Kind.FATAL, Loss.unknown(Reason.MACHINE, "it has ended its node"));
-
-    /** Returns the end of a reminder whose handler has set it again, or cancelled it. */
-    public static Ending handled(Step.Reminder next) {
-        return new Ending(Kind.HANDLED, null, Shortage.NONE, Step.Change.of(next));
-    }
 
     public static Ending failed(Loss loss) {
         return new Ending(Kind.FAILED, loss);

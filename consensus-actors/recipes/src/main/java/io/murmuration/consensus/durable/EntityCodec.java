@@ -25,6 +25,7 @@ public final class EntityCodec {
     private static final int DELETE = 3;
     private static final int MOVE_DEAD = 4;
     private static final int SKIP = 5;
+    private static final int FINISHING = 6;
 
     private static final int LOAD = 1;
     private static final int DUE = 2;
@@ -40,21 +41,25 @@ public final class EntityCodec {
 
     /** Returns a command. Decode its answer with {@link #decodeResult}. */
     public static byte[] encode(EntityCommand command) {
-        return StoreFormat.encode(NUMBER, 512, out -> {
-            if (command instanceof Step step) {
-                step.entity().write(out.u1(STEP)).guards(List.of(step.guard())).i8(step.stateRevision());
-                optional(out, step.settlement(), settlement -> write(out, settlement));
-                write(out, step.change());
-            } else if (command instanceof EntityCommand.Send send) {
-                write(out.u1(SEND), send);
-            } else if (command instanceof EntityCommand.Delete delete) {
-                out.u1(DELETE).text(delete.type()).text(delete.id());
-            } else if (command instanceof EntityCommand.Skip skip) {
-                out.u1(SKIP).text(skip.type()).text(skip.id());
-            } else if (command instanceof EntityCommand.MoveDead move) {
-                out.u1(MOVE_DEAD).text(move.type()).i8(move.number()).flag(move.retries());
-            }
-        });
+        return StoreFormat.encode(NUMBER, 512, out -> writeCommand(out, command));
+    }
+
+    private static void writeCommand(Output out, EntityCommand command) {
+        if (command instanceof Step step) {
+            step.entity().write(out.u1(STEP)).guards(List.of(step.guard())).i8(step.stateRevision());
+            optional(out, step.settlement(), settlement -> write(out, settlement));
+            write(out, step.change());
+        } else if (command instanceof EntityCommand.Send send) {
+            write(out.u1(SEND), send);
+        } else if (command instanceof EntityCommand.Finishing finishing) {
+            writeCommand(out.u1(FINISHING).u1(finishing.depth()), finishing.call());
+        } else if (command instanceof EntityCommand.Delete delete) {
+            out.u1(DELETE).text(delete.type()).text(delete.id());
+        } else if (command instanceof EntityCommand.Skip skip) {
+            out.u1(SKIP).text(skip.type()).text(skip.id());
+        } else if (command instanceof EntityCommand.MoveDead move) {
+            out.u1(MOVE_DEAD).text(move.type()).i8(move.number()).flag(move.retries());
+        }
     }
 
     /** Returns a query. */
@@ -125,7 +130,14 @@ public final class EntityCodec {
 
     static EntityCommand readCommand(Input in) {
         int kind = in.u1();
-        EntityCommand command = switch (kind) {
+        EntityCommand command =
+                kind == FINISHING ? new EntityCommand.Finishing(in.u1(), command(in.u1(), in)) : command(kind, in);
+        in.end();
+        return command;
+    }
+
+    private static EntityCommand command(int kind, Input in) {
+        return switch (kind) {
             case STEP -> new Step(Target.read(in), guard(in), in.i8(), settlement(in), change(in));
             case SEND -> send(in);
             case DELETE -> new EntityCommand.Delete(Target.readType(in), Target.readId(in));
@@ -133,8 +145,6 @@ public final class EntityCodec {
             case MOVE_DEAD -> new EntityCommand.MoveDead(Target.readType(in), in.i8(), in.flag());
             default -> throw StoreFormat.unknown("command of entities", kind);
         };
-        in.end();
-        return command;
     }
 
     static EntityQuery readQuery(Input in) {

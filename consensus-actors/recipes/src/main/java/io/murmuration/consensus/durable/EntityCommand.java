@@ -2,7 +2,12 @@ package io.murmuration.consensus.durable;
 
 /** A change of what entities have stored. Each applies at one revision, or not at all. */
 public sealed interface EntityCommand
-        permits Step, EntityCommand.Send, EntityCommand.Delete, EntityCommand.Skip, EntityCommand.MoveDead {
+        permits Step,
+                EntityCommand.Send,
+                EntityCommand.Finishing,
+                EntityCommand.Delete,
+                EntityCommand.Skip,
+                EntityCommand.MoveDead {
 
     /**
      * Stores a message.
@@ -11,6 +16,14 @@ public sealed interface EntityCommand
      * @param sentMillis by the wall clock of its sender. Reminders due later come behind it
      */
     record Send(Target to, String messageId, Payload message, long sentMillis) implements EntityCommand {}
+
+    /**
+     * A {@link Send} or a {@link Step} with which a plain entity finishes a reminder or a stored
+     * message. It gets the room that the effect of a durable entity would get.
+     *
+     * @param depth of that reminder or message
+     */
+    record Finishing(int depth, EntityCommand call) implements EntityCommand {}
 
     /** Deletes the state and the reminders of an entity, wherever it runs. */
     record Delete(String type, String id) implements EntityCommand {}

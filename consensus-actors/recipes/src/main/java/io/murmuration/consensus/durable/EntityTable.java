@@ -168,10 +168,14 @@ public final class EntityTable {
 
     private final class Command implements StoreCommand {
 
+        private final EntityCommand whole;
+
+        /** The same, or the call in a {@link EntityCommand.Finishing}. */
         private final EntityCommand command;
 
-        Command(EntityCommand command) {
-            this.command = command;
+        Command(EntityCommand whole) {
+            this.whole = whole;
+            command = whole instanceof EntityCommand.Finishing finishing ? finishing.call() : whole;
         }
 
         @Override
@@ -204,7 +208,7 @@ public final class EntityTable {
         @Override
         public Growth growth(boolean overfull) {
             Changes changes = new Changes(0);
-            changes.plan(command);
+            changes.plan(whole);
             long bytes = changes.heapBytes;
             if (overfull && bytes <= 0) {
                 // The former values stay in the heap for some time, so these go one at a time.
@@ -213,16 +217,7 @@ public final class EntityTable {
             if (changes.isHousekeeping) {
                 return Growth.of(bytes, Reserve.WORK);
             }
-            return changes.settles || isFinishing()
-                    ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2)
-                    : Growth.of(bytes);
-        }
-
-        private boolean isFinishing() {
-            Target entity = command instanceof Step step
-                    ? step.entity()
-                    : command instanceof EntityCommand.Send send ? send.to() : null;
-            return entity != null && entity.quotaBytes() == Target.FINISHING;
+            return changes.settles ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2) : Growth.of(bytes);
         }
 
         @Override
@@ -230,7 +225,7 @@ public final class EntityTable {
             Verdict verdict = command instanceof Step step ? check(step) : Verdict.DONE;
             Changes changes = new Changes(at.logNanos());
             if (verdict == Verdict.DONE) {
-                changes.plan(command);
+                changes.plan(whole);
                 changes.apply();
             }
             suspects.applied(at.logNanos(), changes.isRetry);
@@ -300,6 +295,12 @@ public final class EntityTable {
                 plan(step);
             } else if (command instanceof EntityCommand.Send send) {
                 send(send);
+            } else if (command instanceof EntityCommand.Finishing finishing) {
+                // It names no sender, as it must not pass what the entity has sent at other times.
+                depth = finishing.depth();
+                source = new Pending.Source(0, Math.min(depth + 1, Pending.Source.DEEPEST), 0);
+                plan(finishing.call());
+                settles = true;
             } else if (command instanceof EntityCommand.Delete delete) {
                 delete(stored(delete.type(), delete.id()));
                 count = values.size();

@@ -11,9 +11,6 @@ import io.murmuration.consensus.command.Output;
  */
 public record Target(String type, int slots, boolean isDurable, long quotaBytes, String id) {
 
-    /** As a quota, it marks a write that finishes stored work, and so may use the reserve. */
-    public static final long FINISHING = Long.MAX_VALUE;
-
     /** Makes a durable entity. */
     public Target(String type, int slots, long quotaBytes, String id) {
         this(type, slots, true, quotaBytes, id);

@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Guards;
 import io.murmuration.membership.WireMessage;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,33 @@ class PlainEntityQuotaTest {
     }
 
     private Behavior<Order> behavior(EntityContext entity) {
+        if (entity.id().equals("starter")) {
+            entity.remindEvery("r", SECOND, new Order("end", ""));
+        }
+        return entity.id().equals("stasher") ? stashing(entity) : working(entity);
+    }
+
+    /** Stashes its work until it is told to open. */
+    private Behavior<Order> stashing(EntityContext entity) {
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(order -> {
+                    switch (order.kind()) {
+                        case "count later" -> entity.remind("r", SECOND, new Order("count", "i"));
+                        case "open" -> {
+                            return Guards.unstashAll(stash, working(entity));
+                        }
+                        case "try" ->
+                            senders.entity("stasher")
+                                    .send(new Order("arrived", LARGE))
+                                    .whenComplete((done, failure) -> log.add(failure == null ? "stored" : "refused"));
+                        default -> stash.stash(order);
+                    }
+                    return Behaviors.same();
+                }));
+    }
+
+    private Behavior<Order> working(EntityContext entity) {
         return Behaviors.receiveMessage(order -> {
             Order arrival = new Order("arrived", order.text());
             switch (order.kind()) {
@@ -65,10 +93,20 @@ class PlainEntityQuotaTest {
                     entity.remind("r", SECOND, next);
                 }
                 case "count later" -> entity.remind("r", SECOND, new Order("count", "i"));
+                case "end" -> entity.forget("r");
+                case "grow later" -> entity.remind("r", SECOND, new Order("grow", ""));
+                case "grow" -> entity.remind("r", SECOND, new Order("arrived", LARGE));
+                case "spread" -> {
+                    for (int i = 0; i < 4; i++) {
+                        Order next = new Order("pass on", "x".repeat(2_000));
+                        entity.confirmAfter(senders.entity("second" + i).send(next));
+                    }
+                }
+                case "pass on" -> entity.confirmAfter(receivers.entity("bob").send(arrival));
                 default -> {}
             }
             log.add(order.kind());
-            return Behaviors.same();
+            return List.of("stop", "end").contains(order.kind()) ? Behaviors.stopped() : Behaviors.same();
         });
     }
 
@@ -127,6 +165,66 @@ class PlainEntityQuotaTest {
         pass(30);
 
         assertThat(log).filteredOn(kind -> kind.startsWith("i")).startsWith("i", "ii", "iii");
+    }
+
+    @Test
+    void alsoIfItComesFromAStash() {
+        send(receivers, "filler", "hold", LARGE);
+        send(senders, "stasher", "count later", "");
+        pass(3);
+        senders.entity("stasher").tell(new Order("open", ""));
+        pass(60);
+
+        held.complete(true);
+        pass(30);
+
+        assertThat(log).filteredOn(kind -> kind.startsWith("i")).startsWith("i", "ii", "iii");
+    }
+
+    @Test
+    void aTellPassesNoQuotaBesideAMessageInAStash() {
+        send(senders, "stasher", "arrived", LARGE);
+        pass(1);
+
+        senders.entity("stasher").tell(new Order("try", ""));
+        pass(1);
+
+        assertThat(log).containsExactly("refused");
+    }
+
+    @Test
+    void aReminderCancelsItselfBehindAnEarlierCall() {
+        // The reminder starts the entity, whose factory sets it again.
+        senders.entity("starter").tell(new Order("stop", ""));
+        pass(10);
+
+        assertThat(log).containsOnlyOnce("end");
+    }
+
+    @Test
+    void aSingleReminderMayGrowBeyondTheQuotaOfItsType() {
+        send(senders, "filler", "hold", LARGE);
+        send(senders, "ann", "grow later", "");
+        pass(5);
+
+        assertThat(log).contains("arrived");
+    }
+
+    @Test
+    void laterStepsOfABacklogFindRoomInAFullStore() {
+        for (int i = 0; i < 30; i++) {
+            send(senders, "first" + i, "hold", "");
+            send(senders, "first" + i, "spread", "");
+        }
+        fillTheStore();
+
+        held.complete(true);
+        pass(300);
+
+        assertThat(log).filteredOn("arrived"::equals).hasSizeGreaterThanOrEqualTo(120);
+        log.clear();
+        pass(700);
+        assertThat(log).isEmpty();
     }
 
     @Test

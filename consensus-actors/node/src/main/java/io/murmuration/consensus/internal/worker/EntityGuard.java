@@ -12,7 +12,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
-import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.entity.Delivery;
@@ -58,9 +57,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private static final long TURN_NANOS = 200_000;
 
-    /** The store may refuse a larger reminder for good, which its caller must be told. */
-    private static final int MOST_SUCCESSOR_BYTES = Limits.VALUE_BYTES - 8_192;
-
     /** The first of the messages that are held may have its turn. */
     private enum Resume {
         INSTANCE
@@ -84,7 +80,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private @Nullable CompletionStage<?> confirmation;
 
     /** What the behavior has made of the reminder that it handles; null to leave that alone. */
-    private Step.@Nullable Reminder successor;
+    private EntityStore.@Nullable Successor successor;
 
     /** The thread that handles a message now. The callbacks of asks have this origin, too. */
     private @Nullable Thread thread;
@@ -150,15 +146,17 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         } catch (Packing.Refused refused) {
             return awaited(CompletableFuture.failedStage(refused.exception()));
         }
-        if (!isInBehavior() || stored == null || !stored.settlement().isOfReminder(reminder.name())) {
-            return awaited(run.region.store().change(this, reminder));
-        } else if (reminder.value() != null
-                && reminder.value().message().bytes().size() > MOST_SUCCESSOR_BYTES) {
-            successor = null;
-            return awaited(run.region.store().change(this, reminder));
+        EntityStore store = run.region.store();
+        if (!isInBehavior()) {
+            return store.change(this, reminder);
+        } else if (stored != null && stored.settlement().isOfReminder(reminder.name())) {
+            successor = store.succeed(this, reminder);
+        } else if (stashed != null && stashed.handles(reminder.name())) {
+            stashed.succeed(store.succeed(this, reminder));
+        } else {
+            return awaited(store.change(this, reminder));
         }
-        // It stays stored until then. Written now, it could not come again if its work fails.
-        successor = reminder;
+        // The work for which the change waits may itself wait for this result.
         return CompletableFuture.completedStage(null);
     }
 
@@ -175,17 +173,19 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /**
-     * Returns whether this thread finishes stored work, which the quota of that type must not hold
+     * Returns the stored work that this thread finishes, if the quota of that type must not hold it
      * up: a backlog may be what fills it. A reminder may come again, so it passes only the quota of
      * its own type, and a repeated one none.
      */
-    static boolean finishesWork(String type) {
+    static EntityMessage.@Nullable Stored finishedBy(String type) {
         if (!(Origin.CURRENT.get() instanceof EntityGuard guard) || !guard.isInBehavior()) {
-            return false;
+            return null;
         }
-        boolean isOwn = guard.run.region.type().name().equals(type);
-        Step.Settlement item = guard.stored == null ? null : guard.stored.settlement();
-        return item == null ? isOwn && guard.stashed != null : !item.isOfReminder() || (isOwn && item.next() == null);
+        EntityMessage.Stored work = guard.stashed == null ? guard.stored : guard.stashed.inHandOr(guard.stored);
+        if (work == null || !work.settlement().isOfReminder()) {
+            return work;
+        }
+        return guard.run.region.type().name().equals(type) && work.settlement().next() == null ? work : null;
     }
 
     @Override
@@ -260,12 +260,17 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         stored = null;
         CompletionStage<?> work = confirmation;
         confirmation = null;
-        Ending done = successor == null ? Ending.HANDLED : Ending.handled(successor);
+        EntityStore.Successor next = successor;
         successor = null;
+        if (next != null && loss == null) {
+            work = next.after(work == null ? CompletableFuture.completedStage(true) : work);
+        } else if (next != null) {
+            next.drop();
+        }
         if (own != null && loss == null && work != null) {
-            run.confirmAfter(entity, own, work, done);
+            run.confirmAfter(entity, own, work);
         } else if (own != null && loss == null) {
-            own.end(done);
+            own.end(Ending.HANDLED);
         } else if (own != null && loss != null && !loss.equals(INTERRUPTED) && !loss.equals(NOT_WRITTEN)) {
             own.end(Ending.failed(loss));
         }
@@ -475,15 +480,16 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             return Behaviors.same();
         }
         Behavior<Object> before = context.asScala().currentBehavior();
-        stashed = stashed == null ? new StashedMessages(run, before) : stashed;
-        Supplier<@Nullable CompletionStage<?>> end = stashed.follow(own, message, context.asScala(), before);
+        StashedMessages waiting = stashed == null ? new StashedMessages(run, before) : stashed;
+        stashed = waiting;
+        Supplier<@Nullable CompletionStage<?>> end = waiting.follow(own, message, context.asScala(), before);
         Behavior<Object> next = apply(context, message, own.trace(), target);
         CompletionStage<?> work = end.get();
         if (work != null) {
             addConfirmation(work);
             if (successor != null) {
-                // A later delivery may confirm one that is stashed, and would not know of this.
-                addConfirmation(run.region.store().change(this, successor));
+                // The change outlasts this delivery, as its reminder does in the stash.
+                waiting.succeed(successor);
                 successor = null;
             }
         } else if (stashed != null && stashed.isEmpty()) {
@@ -527,6 +533,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 return expired();
             } else if (signal instanceof PostStop) {
                 failStashed("its entity has stopped with it in a stash, or within an unstashAll without Guards");
+                if (successor != null) {
+                    successor.drop();
+                }
             }
             Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);

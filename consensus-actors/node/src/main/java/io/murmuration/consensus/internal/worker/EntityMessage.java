@@ -63,8 +63,12 @@ sealed interface EntityMessage {
         }
     }
 
-    /** A reminder or a stored message. */
-    record Stored(SlotRun run, Packed packed, Step.Settlement settlement, CompletableFuture<Ending> ending)
+    /**
+     * A reminder or a stored message.
+     *
+     * @param depth the number of effects that have led to it
+     */
+    record Stored(SlotRun run, Packed packed, Step.Settlement settlement, int depth, CompletableFuture<Ending> ending)
             implements OfCourier {
 
         @Override

@@ -18,6 +18,7 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +47,60 @@ final class EntityStore {
         }
     }
 
+    /**
+     * A reminder's change of itself. It waits for the work of that reminder, which could not come
+     * again once it is replaced. It is written behind the earlier calls for its name, and a later
+     * one takes its place.
+     */
+    final class Successor {
+        private final Subject subject;
+        private final EntityCommand command;
+
+        /** Completes with its write, or with that of the call which has taken its place. */
+        private final CompletableFuture<CompletionStage<Void>> outcome = new CompletableFuture<>();
+
+        private Successor(Subject subject, EntityCommand command) {
+            this.subject = subject;
+            this.command = command;
+        }
+
+        String name() {
+            return Objects.requireNonNull(subject.reminder());
+        }
+
+        /** Writes it once the work has succeeded. The result fails if either fails. */
+        CompletionStage<?> after(CompletionStage<?> work) {
+            return work.whenComplete((done, failure) -> end(failure == null)).thenCompose(done -> written());
+        }
+
+        /** Its reminder has failed, and comes again. */
+        void drop() {
+            end(false);
+        }
+
+        private void end(boolean writes) {
+            List<CompletionStage<Void>> own = new ArrayList<>(1);
+            // The map's lock keeps a later call behind this write.
+            successors.computeIfPresent(subject, (same, held) -> {
+                if (held != this) {
+                    return held;
+                }
+                own.add(
+                        writes
+                                ? writeInOrder(subject, command)
+                                : CompletableFuture.failedStage(new IllegalStateException("its reminder has failed")));
+                return null;
+            });
+            own.forEach(outcome::complete);
+        }
+
+        private CompletionStage<Void> written() {
+            return outcome.thenCompose(write -> write);
+        }
+    }
+
+    private final Map<Subject, Successor> successors = new ConcurrentHashMap<>();
+
     /** The subjects that have calls under way. */
     private final Map<Subject, Line> lines = new ConcurrentHashMap<>();
 
@@ -60,16 +115,13 @@ final class EntityStore {
     }
 
     Target target(String id) {
-        return target(id, Math.min(type.quotaBytes(), Target.FINISHING - 1));
+        return new Target(type.name(), type.slots(), type.durability() != null, type.quotaBytes(), id);
     }
 
-    private Target target(String id, long quotaBytes) {
-        return new Target(type.name(), type.slots(), type.durability() != null, quotaBytes, id);
-    }
-
-    /** Returns the target of a write that an application calls for, outside of an effect. */
-    private Target targetOfCall(String id) {
-        return EntityGuard.finishesWork(type.name()) ? target(id, Target.FINISHING) : target(id);
+    /** Returns the command for a write that an application calls for, outside of an effect. */
+    private EntityCommand call(EntityCommand write) {
+        EntityMessage.Stored work = EntityGuard.finishedBy(type.name());
+        return work == null ? write : new EntityCommand.Finishing(work.depth(), write);
     }
 
     <T> CompletionStage<T> read(EntityQuery query, Function<byte[], T> decode) {
@@ -85,8 +137,8 @@ final class EntityStore {
         try {
             return writeInOrder(
                     new Subject(id, null),
-                    new EntityCommand.Send(
-                            targetOfCall(id), messageId, payload(message, Tracing.current()), node.wallMillis()));
+                    call(new EntityCommand.Send(
+                            target(id), messageId, payload(message, Tracing.current()), node.wallMillis())));
         } catch (Packing.Refused refused) {
             return CompletableFuture.failedStage(refused.exception());
         }
@@ -98,9 +150,31 @@ final class EntityStore {
 
     /** Sets or cancels a reminder outside of an effect. */
     CompletionStage<Void> change(EntityContext entity, Step.Reminder reminder) {
-        return writeInOrder(
+        Subject subject = new Subject(entity.id(), reminder.name());
+        Successor replaced = successors.remove(subject);
+        CompletionStage<Void> written = writeInOrder(subject, call(step(entity, reminder)));
+        if (replaced != null) {
+            replaced.outcome.complete(written);
+        }
+        return written;
+    }
+
+    /** Takes what a behavior makes of the reminder that it handles, and writes nothing yet. */
+    Successor succeed(EntityContext entity, Step.Reminder reminder) {
+        Step step = step(entity, reminder);
+        // A reminder that keeps setting itself finishes nothing, so it gets no deeper.
+        Successor next = new Successor(
                 new Subject(entity.id(), reminder.name()),
-                new Step(targetOfCall(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder)));
+                EntityGuard.finishedBy(type.name()) == null ? step : new EntityCommand.Finishing(0, step));
+        Successor replaced = successors.put(next.subject, next);
+        if (replaced != null) {
+            replaced.outcome.complete(next.written());
+        }
+        return next;
+    }
+
+    private Step step(EntityContext entity, Step.Reminder reminder) {
+        return new Step(target(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder));
     }
 
     private CompletionStage<Void> writeInOrder(Subject subject, EntityCommand command) {

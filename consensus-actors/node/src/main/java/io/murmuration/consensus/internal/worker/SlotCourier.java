@@ -230,7 +230,8 @@ final class SlotCourier implements Courier.Effects {
         Payload message = item.value().message();
         EntityMessage.Packed packed = new EntityMessage.Packed(
                 message.serializer(), message.manifest(), message.bytes().toArray(), "", message.trace());
-        run.region.send(run.slot, id, new EntityMessage.Stored(run, packed, settlement, endingOf(id)));
+        int depth = item.value().source().depth();
+        run.region.send(run.slot, id, new EntityMessage.Stored(run, packed, settlement, depth, endingOf(id)));
     }
 
     @Override

@@ -105,10 +105,7 @@ final class SlotRun implements Origin {
 
     /** A stored message ends with the work, which may outlast the life of its entity a little. */
     void confirmAfter(
-            Entity<EntityMessage, ActorRef<Object>> entity,
-            EntityMessage.Stored message,
-            CompletionStage<?> work,
-            Ending handled) {
+            Entity<EntityMessage, ActorRef<Object>> entity, EntityMessage.Stored message, CompletionStage<?> work) {
         String id = entity.id();
         region.asks(entity, true);
         region.reports().postponed(id, "the work that confirms its message has not ended");
@@ -120,8 +117,8 @@ final class SlotRun implements Origin {
                 region.asks(entity, false);
             }
         });
-        work.whenComplete(
-                (done, failure) -> message.end(failure == null ? handled : endingOf(GroupClient.causeOf(failure))));
+        work.whenComplete((done, failure) ->
+                message.end(failure == null ? Ending.HANDLED : endingOf(GroupClient.causeOf(failure))));
     }
 
     /** A quota or an outage is not the fault of the message. */

@@ -56,6 +56,8 @@ final class StashedMessages {
 
         CompletionStage<?> work = NO_WORK;
 
+        EntityStore.@Nullable Successor successor;
+
         /** Whether the behavior handles a part at this moment. */
         boolean isInHand;
 
@@ -88,6 +90,13 @@ final class StashedMessages {
             } else if (!parts.contains(next)) {
                 others.add(next);
             }
+        }
+
+        void fail(String why) {
+            if (successor != null) {
+                successor.drop();
+            }
+            StashedMessages.fail(handled, why);
         }
 
         void resume() {
@@ -242,6 +251,35 @@ final class StashedMessages {
         }
     }
 
+    /** Returns the message that the behavior handles, as far as it shows; else that of the mailbox. */
+    @Nullable
+    Stored inHandOr(@Nullable Stored delivered) {
+        Waiting found = last(each -> each.isInHand);
+        if (found == null && delivered == null) {
+            found = last(Waiting::hasMoved);
+        }
+        return found == null ? delivered : found.message;
+    }
+
+    /** Returns whether the behavior may be handling this reminder from a stash. */
+    boolean handles(String reminder) {
+        return last(each -> each.message.settlement().isOfReminder(reminder) && each.hasMoved()) != null;
+    }
+
+    /** Keeps the change of a reminder until that has left its stash. */
+    void succeed(EntityStore.Successor next) {
+        Waiting own = last(each -> each.message.settlement().isOfReminder(next.name()) && each.hasMoved());
+        if (own == null) {
+            next.drop();
+        } else {
+            own.successor = next;
+        }
+    }
+
+    private @Nullable Waiting last(Predicate<Waiting> which) {
+        return all.stream().filter(which).reduce((first, second) -> second).orElse(null);
+    }
+
     /** The actor has returned from a message or a signal, and has this behavior now. */
     void returned(ActorContext<?> actor, Behavior<?> now) {
         if (AkkaStash.hasRestarted(restarts, now)) {
@@ -268,7 +306,7 @@ final class StashedMessages {
                         && new Stashes(actor, now).elements().containsAll(waiting.parts));
         waiting.isInDoubt = false;
         if (isGone) {
-            fail(waiting.handled, RESTARTED);
+            waiting.fail(RESTARTED);
         }
         return isGone;
     }
@@ -282,7 +320,7 @@ final class StashedMessages {
                 && !waiting.message.settlement().isOfReminder()) {
             unconfirmed = waiting;
         }
-        waiting.handled.complete(waiting.work);
+        waiting.handled.complete(waiting.successor == null ? waiting.work : waiting.successor.after(waiting.work));
         return true;
     }
 
@@ -303,7 +341,7 @@ final class StashedMessages {
 
     private void failEach(Predicate<Waiting> which, String why) {
         List<Waiting> failed = all.stream().filter(which).toList();
-        failed.forEach(each -> fail(each.handled, why));
+        failed.forEach(each -> each.fail(why));
         all.removeAll(failed);
     }
 
