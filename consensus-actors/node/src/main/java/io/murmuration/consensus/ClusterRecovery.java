@@ -111,10 +111,20 @@ public final class ClusterRecovery {
 
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
+        boolean hadArbiter = directory.note() != null && !GenerationNote.isRestored(directory.note());
         directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
         Sources none = new Sources(null, new FormerGroups(List.of(), directory.folder()), false, any -> true);
         return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), none)
-                .recover(GroupReplay::address, QuietTimes.LEAST);
+                .recover(hadArbiter ? ClusterRecovery::addressOrAny : GroupReplay::address, QuietTimes.LEAST);
+    }
+
+    /**
+     * An instance that has left may have kept its files, and its heirs may be lost. The node gives
+     * its replica the true address when it starts.
+     */
+    private static ReplicaAddress addressOrAny(GroupReplay replay, long replica) {
+        ReplicaAddress listed = replay.address(replica);
+        return listed != null ? listed : new ReplicaAddress(replica, "localhost:1", "localhost:1");
     }
 
     /**

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
@@ -89,6 +90,9 @@ public final class ClusterRecord {
 
     Rollbacks rollbacks = Rollbacks.NONE;
 
+    /** The last cluster that a person has given up for another backup; 0 for none. */
+    long givenUp;
+
     final List<Long> formers = new ArrayList<>();
     final List<Address> voters = new ArrayList<>();
     final SortedMap<String, Survivor> survivors = new TreeMap<>();
@@ -110,10 +114,27 @@ public final class ClusterRecord {
             next.backup = former.backup;
             next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
+            next.givenUp = former.givenUp;
             next.formers.add(former.cluster);
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
         return next;
+    }
+
+    /**
+     * Notes that this cluster, which follows that record, begins with a backup.
+     *
+     * @param from null for an empty store
+     */
+    void beginsWith(@Nullable Saved from, @Nullable ClusterRecord former) {
+        boolean isChosen = former != null && !Objects.equals(from, former.backup);
+        if (former != null && former.state == State.CLOSED && isChosen) {
+            givenUp = former.cluster;
+        }
+        // A backup may lack writes of groups, and still have all of the store.
+        if (!isWhole && (former == null || !former.isWhole || isChosen)) {
+            rollbacks = rollbacks.and(aliveMicros, beganMicros);
+        }
     }
 
     public long cluster() {
@@ -173,7 +194,7 @@ public final class ClusterRecord {
      */
     public List<Long> clustersWithLogs() {
         List<Long> all = new ArrayList<>(List.of(cluster));
-        all.addAll(formers.subList(0, Math.min(2, formers.size())));
+        formers.stream().limit(2).takeWhile(each -> each != givenUp).forEach(all::add);
         int writer = backup == null ? -1 : all.indexOf(backup.cluster());
         return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
     }
@@ -270,6 +291,9 @@ public final class ClusterRecord {
             lines.add("rolled-back " + rollbacks.formerMicros() + " " + rollbacks.aliveMicros() + " "
                     + rollbacks.lastMicros());
         }
+        if (givenUp != 0) {
+            lines.add("given-up " + Long.toHexString(givenUp));
+        }
         formers.forEach(each -> lines.add("former " + Long.toHexString(each)));
         voters.forEach(each -> lines.add("voter " + each));
         survivors.forEach((group, each) ->
@@ -326,6 +350,7 @@ public final class ClusterRecord {
             case "loss" -> loss = line.substring(words[0].length()).strip();
             case "alive" -> aliveMicros = number(words[1]);
             case "rolled-back" -> rollbacks = new Rollbacks(number(words[1]), number(words[2]), number(words[3]));
+            case "given-up" -> givenUp = id(words[1]);
             case "former" -> formers.add(id(words[1]));
             case "voter" -> voters.add(Address.parse(words[1]));
             case "survivor" -> survivors.put(words[1], new Survivor(id(words[2]), number(words[3])));

@@ -3,7 +3,9 @@ package io.murmuration.testkit.cluster;
 import static io.murmuration.testkit.cluster.ArbiterTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -237,6 +239,54 @@ class HeirsWithoutArbiterTest {
         }
 
         assertThat(namesIn("folder", ".backup")).containsExactlyInAnyOrderElementsOf(before);
+    }
+
+    @Test
+    void aStaleDiskDoesNotUndoTheChoiceOfAnOlderBackup() throws IOException {
+        Instance first = launch(1, "old").get(0);
+        put(first, "good");
+        platform.stop(List.of(first));
+        List<String> good = namesIn("folder", ".backup");
+        Instance second = launch(1, "old").get(0);
+        Instance stale = launch(1, "old").get(0);
+        put(second, "bad");
+        platform.pass(A_WHILE);
+        platform.crash(List.of(stale));
+        platform.pass(A_WHILE.multipliedBy(2));
+        platform.stop(List.of(second));
+        for (String name : namesIn("folder", ".backup")) {
+            if (!good.contains(name)) {
+                Files.move(top.resolve("folder").resolve(name), top.resolve(name));
+            }
+        }
+        put(platform.start(1).get(0), "good");
+        platform.crash(platform.running);
+
+        Instance back = platform.restart(stale);
+        platform.pass(A_WHILE.multipliedBy(2));
+
+        assertThat(read(platform, back)).isEqualTo("good");
+    }
+
+    @Test
+    void theFilesThatAnInstanceHasKeptBesideAnHeirCanBeRecovered() {
+        Instance old = launch(1, "old").get(0);
+        Instance heir = launch(1, "old").get(0);
+        put(old, "kept");
+        link("old", "nothing");
+        platform.stop(List.of(old));
+        platform.crash(List.of(heir));
+
+        MemoryDirectory copy = old.disk.afterCrash();
+        try (NodeDirectory directory = copy.open()) {
+            ClusterRecovery.recover(directory);
+        }
+
+        try (Platform apart = new Platform("expect = 1")) {
+            Instance reader = apart.launch(copy);
+            apart.pass(A_WHILE);
+            assertThat(read(apart, reader)).isEqualTo("kept");
+        }
     }
 
     private void unblockTestFiles() throws IOException {
