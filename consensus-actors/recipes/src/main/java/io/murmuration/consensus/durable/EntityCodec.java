@@ -25,12 +25,14 @@ public final class EntityCodec {
     private static final int DELETE = 3;
     private static final int MOVE_DEAD = 4;
     private static final int SKIP = 5;
-    private static final int FINISHING = 6;
+    private static final int CALL = 6;
 
     private static final int LOAD = 1;
     private static final int DUE = 2;
     private static final int AGENDA = 3;
     private static final int COUNT = 4;
+
+    private static final List<EntityCommand.Room> ROOMS = List.of(EntityCommand.Room.values());
 
     private static final List<Verdict> VERDICTS = List.of(Verdict.values());
 
@@ -51,8 +53,9 @@ public final class EntityCodec {
             write(out, step.change());
         } else if (command instanceof EntityCommand.Send send) {
             write(out.u1(SEND), send);
-        } else if (command instanceof EntityCommand.Finishing finishing) {
-            writeCommand(out.u1(FINISHING).u1(finishing.depth()), finishing.call());
+        } else if (command instanceof EntityCommand.Call call) {
+            out.u1(CALL).i8(call.sender()).u1(call.depth()).u1(ROOMS.indexOf(call.room()));
+            writeCommand(out, call.write());
         } else if (command instanceof EntityCommand.Delete delete) {
             out.u1(DELETE).text(delete.type()).text(delete.id());
         } else if (command instanceof EntityCommand.Skip skip) {
@@ -130,10 +133,17 @@ public final class EntityCodec {
 
     static EntityCommand readCommand(Input in) {
         int kind = in.u1();
-        EntityCommand command =
-                kind == FINISHING ? new EntityCommand.Finishing(in.u1(), command(in.u1(), in)) : command(kind, in);
+        EntityCommand command = kind == CALL
+                ? new EntityCommand.Call(in.i8(), in.u1(), room(in), command(in.u1(), in))
+                : command(kind, in);
         in.end();
         return command;
+    }
+
+    private static EntityCommand.Room room(Input in) {
+        int room = in.u1();
+        Input.check(room < ROOMS.size(), "the room of a call is unknown");
+        return ROOMS.get(room);
     }
 
     private static EntityCommand command(int kind, Input in) {

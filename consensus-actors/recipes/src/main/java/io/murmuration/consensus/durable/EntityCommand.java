@@ -4,7 +4,7 @@ package io.murmuration.consensus.durable;
 public sealed interface EntityCommand
         permits Step,
                 EntityCommand.Send,
-                EntityCommand.Finishing,
+                EntityCommand.Call,
                 EntityCommand.Delete,
                 EntityCommand.Skip,
                 EntityCommand.MoveDead {
@@ -18,12 +18,22 @@ public sealed interface EntityCommand
     record Send(Target to, String messageId, Payload message, long sentMillis) implements EntityCommand {}
 
     /**
-     * A {@link Send} or a {@link Step} with which a plain entity finishes a reminder or a stored
-     * message. It gets the room that the effect of a durable entity would get.
+     * A {@link Send} or a {@link Step} for which an entity has called, outside of an effect. It
+     * gets the order and the room of an effect.
      *
-     * @param depth of that reminder or message
+     * @param sender see {@link Target#sender}
+     * @param depth of the reminder or stored message that the entity handles
      */
-    record Finishing(int depth, EntityCommand call) implements EntityCommand {}
+    record Call(long sender, int depth, Room room, EntityCommand write) implements EntityCommand {}
+
+    /** What a {@link Call} may use. The ordinal is on the wire. */
+    enum Room {
+        OF_NEW_WORK,
+        /** The reserve of the store, within the quota of its type. */
+        RESERVE,
+        /** The reserve, also beyond that quota. */
+        BEYOND_QUOTA
+    }
 
     /** Deletes the state and the reminders of an entity, wherever it runs. */
     record Delete(String type, String id) implements EntityCommand {}

@@ -139,9 +139,12 @@ public final class EntityTable {
         if (!host.holds(guard)) {
             return Verdict.FENCED;
         }
-        return item == null || revisionOf(entity.pending().concat(item.name())) == item.revision()
-                ? Verdict.DONE
-                : Verdict.GONE;
+        if (item == null) {
+            return Verdict.DONE;
+        }
+        long revision = revisionOf(entity.pending().concat(item.name()));
+        boolean isThere = item.revision() == Step.Settlement.STORED ? revision > 0 : revision == item.revision();
+        return isThere ? Verdict.DONE : Verdict.GONE;
     }
 
     /** Returns the room that a step takes. */
@@ -170,12 +173,12 @@ public final class EntityTable {
 
         private final EntityCommand whole;
 
-        /** The same, or the call in a {@link EntityCommand.Finishing}. */
+        /** The same, or the write of a {@link EntityCommand.Call}. */
         private final EntityCommand command;
 
         Command(EntityCommand whole) {
             this.whole = whole;
-            command = whole instanceof EntityCommand.Finishing finishing ? finishing.call() : whole;
+            command = whole instanceof EntityCommand.Call call ? call.write() : whole;
         }
 
         @Override
@@ -217,7 +220,9 @@ public final class EntityTable {
             if (changes.isHousekeeping) {
                 return Growth.of(bytes, Reserve.WORK);
             }
-            return changes.settles ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2) : Growth.of(bytes);
+            return changes.settles || changes.usesReserve
+                    ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2)
+                    : Growth.of(bytes);
         }
 
         @Override
@@ -275,6 +280,9 @@ public final class EntityTable {
         /** Whether it ends a stored reminder or message, and the depth of that. */
         private boolean settles;
 
+        /** Whether it may use the reserve, although the quotas of types hold. */
+        private boolean usesReserve;
+
         /** Whether it handles a reminder that comes again. */
         private boolean isTick;
 
@@ -295,12 +303,12 @@ public final class EntityTable {
                 plan(step);
             } else if (command instanceof EntityCommand.Send send) {
                 send(send);
-            } else if (command instanceof EntityCommand.Finishing finishing) {
-                // It names no sender, as it must not pass what the entity has sent at other times.
-                depth = finishing.depth();
-                source = new Pending.Source(0, Math.min(depth + 1, Pending.Source.DEEPEST), 0);
-                plan(finishing.call());
-                settles = true;
+            } else if (command instanceof EntityCommand.Call call) {
+                depth = call.depth();
+                beginEffect(call.sender());
+                plan(call.write());
+                settles = call.room() == EntityCommand.Room.BEYOND_QUOTA;
+                usesReserve = call.room() == EntityCommand.Room.RESERVE;
             } else if (command instanceof EntityCommand.Delete delete) {
                 delete(stored(delete.type(), delete.id()));
                 count = values.size();
@@ -334,8 +342,7 @@ public final class EntityTable {
             if (step.settlement() != null) {
                 settle(entity, step.settlement());
             }
-            long sender = type.state(entity.id()).fingerprint() | 1;
-            source = new Pending.Source(sender, Math.min(depth + 1, Pending.Source.DEEPEST), 0);
+            beginEffect(entity.sender());
             if (change.deletes()) {
                 delete(entity);
             }
@@ -356,6 +363,10 @@ public final class EntityTable {
                     && step.settlement().next() != null) {
                 standFor(type, step.settlement().next().shortage());
             }
+        }
+
+        private void beginEffect(long sender) {
+            source = new Pending.Source(sender, Math.min(depth + 1, Pending.Source.DEEPEST), 0);
         }
 
         Shortage.Need need(EntityKeys own) {
@@ -411,7 +422,10 @@ public final class EntityTable {
             if (entry == null) {
                 return;
             }
-            depth = Pending.Source.of(entry.value()).depth();
+            // The calls of a plain reminder that keeps setting itself must not get ever more room.
+            depth = settlement.revision() == Step.Settlement.STORED
+                    ? 0
+                    : Pending.Source.of(entry.value()).depth();
             // A trial counts as a failure in advance.
             isRetry = Pending.Progress.failuresOf(entry.value()) > 1
                     || (settlement.next() != null && settlement.next().failures() > 1);

@@ -61,8 +61,16 @@ public record Step(
             @Nullable String error,
             boolean needsRoom) {
 
+        /** As a revision, it stands for any that the item has. */
+        static final long STORED = 0;
+
         public Settlement(Bytes name, long revision, Pending.@Nullable Progress next, @Nullable String error) {
             this(name, revision, next, error, false);
+        }
+
+        /** Returns the end of whichever reminder is stored under this name. */
+        public static Settlement ofAny(String reminder) {
+            return new Settlement(EntityKeys.reminder(reminder), STORED, null, null);
         }
 
         public boolean isOfReminder(String reminder) {

@@ -16,6 +16,11 @@ public record Target(String type, int slots, boolean isDurable, long quotaBytes,
         this(type, slots, true, quotaBytes, id);
     }
 
+    /** Returns the {@link Pending.Source#sender} of what this entity stores. */
+    public long sender() {
+        return keys().state(id).fingerprint() | 1;
+    }
+
     static Target read(Input in) {
         Target target = new Target(readType(in), in.u2(), in.flag(), in.i8(), readId(in));
         Input.check(target.slots >= 1 && target.quotaBytes >= 0, "the slots or the quota of entities are out of range");

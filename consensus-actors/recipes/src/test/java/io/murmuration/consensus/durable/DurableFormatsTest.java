@@ -68,7 +68,7 @@ class DurableFormatsTest {
                         "step", new Step(ZOE, guard, 3, settlement, change),
                         "empty step", new Step(ZOE, guard, Step.ANY, null, Step.Change.NONE),
                         "send", send,
-                        "finishing", new EntityCommand.Finishing(2, send),
+                        "call", new EntityCommand.Call(3, 2, EntityCommand.Room.RESERVE, send),
                         "delete", new EntityCommand.Delete("cart", "Zoë"),
                         "skip", new EntityCommand.Skip("cart", "Zoë"),
                         "move dead", new EntityCommand.MoveDead("cart", 5, true))

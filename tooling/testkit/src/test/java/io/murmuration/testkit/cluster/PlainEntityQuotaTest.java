@@ -8,6 +8,8 @@ import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
+import io.murmuration.consensus.durable.EntityCodec;
+import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.membership.WireMessage;
 import java.time.Duration;
 import java.util.List;
@@ -103,6 +105,14 @@ class PlainEntityQuotaTest {
                     }
                 }
                 case "pass on" -> entity.confirmAfter(receivers.entity("bob").send(arrival));
+                case "cancel" -> entity.forget("r");
+                case "circle" ->
+                    entity.confirmAfter(senders.entity(order.text()).send(new Order("arrived", "x".repeat(2_000))));
+                case "wait later" -> entity.remind("r", SECOND, new Order("wait", ""));
+                case "wait" -> {
+                    entity.confirmAfter(held);
+                    entity.remind("r", SECOND, order);
+                }
                 default -> {}
             }
             log.add(order.kind());
@@ -182,6 +192,60 @@ class PlainEntityQuotaTest {
     }
 
     @Test
+    void aTellBehindItInTheStashCancelsItAlthoughItsWorkFails() {
+        send(receivers, "filler", "hold", LARGE);
+        send(senders, "stasher", "count later", "");
+        pass(3);
+        senders.entity("stasher").tell(new Order("cancel", ""));
+        senders.entity("stasher").tell(new Order("open", ""));
+        pass(60);
+
+        assertThat(log).containsOnlyOnce("count");
+    }
+
+    @Test
+    void aReminderThatWasDeletedDoesNotSetItselfAgain() {
+        send(senders, "ann", "wait later", "");
+        pass(3);
+        byte[] delete = EntityCodec.encode(new EntityCommand.Delete("senders", "ann"));
+        cluster.await(cluster.leader().coordination().kv().client().command(() -> delete, EntityCodec::decodeResult));
+
+        held.complete(true);
+        pass(10);
+
+        assertThat(log).containsOnlyOnce("wait");
+    }
+
+    @Test
+    void entitiesThatSendToEachOtherGoOnInAFullStore() {
+        List<String> ids = List.of("ann", "bob");
+        for (String id : ids) {
+            send(senders, id, "hold", "");
+            for (int i = 0; i < 60; i++) {
+                send(senders, id, "circle", ids.get(1 - ids.indexOf(id)));
+            }
+        }
+        fillTheStore();
+
+        held.complete(true);
+        pass(300);
+
+        assertThat(log).filteredOn("arrived"::equals).hasSize(120);
+    }
+
+    @Test
+    void aSingleReminderSendsToAnotherTypeInAFullStore() {
+        send(senders, "ann", "hold", "");
+        send(senders, "ann", "forward later", "x".repeat(2_000));
+        fillTheStore();
+
+        held.complete(true);
+        pass(10);
+
+        assertThat(log).containsOnlyOnce("arrived");
+    }
+
+    @Test
     void aTellPassesNoQuotaBesideAMessageInAStash() {
         send(senders, "stasher", "arrived", LARGE);
         pass(1);
@@ -202,12 +266,16 @@ class PlainEntityQuotaTest {
     }
 
     @Test
-    void aSingleReminderMayGrowBeyondTheQuotaOfItsType() {
+    void aReminderThatGrowsWaitsForTheQuotaOfItsType() {
         send(senders, "filler", "hold", LARGE);
         send(senders, "ann", "grow later", "");
-        pass(5);
+        pass(60);
+        assertThat(log).doesNotContain("arrived");
 
-        assertThat(log).contains("arrived");
+        held.complete(true);
+        pass(30);
+
+        assertThat(log).containsOnlyOnce("arrived");
     }
 
     @Test

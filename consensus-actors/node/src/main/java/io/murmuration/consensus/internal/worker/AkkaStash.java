@@ -116,6 +116,11 @@ final class AkkaStash {
         return message.getClass().getName().startsWith(PERSISTENCE);
     }
 
+    /** Returns whether it is such a message, and carries no command. */
+    static boolean isOfWrite(Object message) {
+        return isOwn(message) && !message.getClass().getName().endsWith("IncomingCommand");
+    }
+
     /** Returns an element of a stash without the wrapper that Akka's persistence gives it. */
     static Object commandOf(Object element) {
         return element instanceof Product wrapper && isOwn(element) && wrapper.productArity() == 1

@@ -13,6 +13,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.Ending;
+import io.murmuration.consensus.durable.EntityCommand;
+import io.murmuration.consensus.durable.EntityCommand.Room;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Entity;
@@ -80,7 +82,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private @Nullable CompletionStage<?> confirmation;
 
     /** What the behavior has made of the reminder that it handles; null to leave that alone. */
-    private EntityStore.@Nullable Successor successor;
+    private Successors.@Nullable Successor successor;
 
     /** The thread that handles a message now. The callbacks of asks have this origin, too. */
     private @Nullable Thread thread;
@@ -147,14 +149,15 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             return awaited(CompletableFuture.failedStage(refused.exception()));
         }
         EntityStore store = run.region.store();
-        if (!isInBehavior()) {
-            return store.change(this, reminder);
-        } else if (stored != null && stored.settlement().isOfReminder(reminder.name())) {
-            successor = store.succeed(this, reminder);
-        } else if (stashed != null && stashed.handles(reminder.name())) {
-            stashed.succeed(store.succeed(this, reminder));
+        EntityMessage.Stored own = inHand();
+        if (own == null || !own.settlement().isOfReminder(reminder.name())) {
+            return awaited(run.successors().write(store, this, reminder));
+        }
+        Successors.Successor next = run.successors().add(store, this, reminder);
+        if (own.equals(stored)) {
+            successor = next;
         } else {
-            return awaited(store.change(this, reminder));
+            Objects.requireNonNull(stashed).succeed(own, next);
         }
         // The work for which the change waits may itself wait for this result.
         return CompletableFuture.completedStage(null);
@@ -172,20 +175,38 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return Thread.currentThread().equals(thread) && Origin.CURRENT.get() == this;
     }
 
-    /**
-     * Returns the stored work that this thread finishes, if the quota of that type must not hold it
-     * up: a backlog may be what fills it. A reminder may come again, so it passes only the quota of
-     * its own type, and a repeated one none.
-     */
-    static EntityMessage.@Nullable Stored finishedBy(String type) {
-        if (!(Origin.CURRENT.get() instanceof EntityGuard guard) || !guard.isInBehavior()) {
+    /** Returns the reminder or stored message that this thread handles, as far as that shows. */
+    private EntityMessage.@Nullable Stored inHand() {
+        if (!isInBehavior()) {
             return null;
         }
-        EntityMessage.Stored work = guard.stashed == null ? guard.stored : guard.stashed.inHandOr(guard.stored);
-        if (work == null || !work.settlement().isOfReminder()) {
-            return work;
+        return stashed == null ? stored : stashed.inHand();
+    }
+
+    /** Returns the command for a write to that type, for which this thread calls. */
+    static EntityCommand call(String type, EntityCommand write) {
+        if (!(Origin.CURRENT.get() instanceof EntityGuard guard)
+                || !guard.run.region.type().isEntities()) {
+            return write;
         }
-        return guard.run.region.type().name().equals(type) && work.settlement().next() == null ? work : null;
+        long sender = guard.run.region.store().target(guard.id()).sender();
+        EntityMessage.Stored work = guard.inHand();
+        return work == null
+                ? new EntityCommand.Call(sender, 0, Room.OF_NEW_WORK, write)
+                : new EntityCommand.Call(sender, work.depth(), guard.roomOf(work.settlement(), type), write);
+    }
+
+    /**
+     * No quota holds stored work up, as a backlog may be what fills it. But a single reminder may
+     * set itself again, so it passes only the quota of its own type. A repeated one is new work.
+     */
+    private Room roomOf(Step.Settlement work, String type) {
+        if (!work.isOfReminder()) {
+            return Room.BEYOND_QUOTA;
+        } else if (work.next() != null) {
+            return Room.OF_NEW_WORK;
+        }
+        return run.region.type().name().equals(type) ? Room.BEYOND_QUOTA : Room.RESERVE;
     }
 
     @Override
@@ -260,7 +281,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         stored = null;
         CompletionStage<?> work = confirmation;
         confirmation = null;
-        EntityStore.Successor next = successor;
+        Successors.Successor next = successor;
         successor = null;
         if (next != null && loss == null) {
             work = next.after(work == null ? CompletableFuture.completedStage(true) : work);
@@ -489,7 +510,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             addConfirmation(work);
             if (successor != null) {
                 // The change outlasts this delivery, as its reminder does in the stash.
-                waiting.succeed(successor);
+                waiting.succeed(own, successor);
                 successor = null;
             }
         } else if (stashed != null && stashed.isEmpty()) {

@@ -18,7 +18,6 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,60 +46,6 @@ final class EntityStore {
         }
     }
 
-    /**
-     * A reminder's change of itself. It waits for the work of that reminder, which could not come
-     * again once it is replaced. It is written behind the earlier calls for its name, and a later
-     * one takes its place.
-     */
-    final class Successor {
-        private final Subject subject;
-        private final EntityCommand command;
-
-        /** Completes with its write, or with that of the call which has taken its place. */
-        private final CompletableFuture<CompletionStage<Void>> outcome = new CompletableFuture<>();
-
-        private Successor(Subject subject, EntityCommand command) {
-            this.subject = subject;
-            this.command = command;
-        }
-
-        String name() {
-            return Objects.requireNonNull(subject.reminder());
-        }
-
-        /** Writes it once the work has succeeded. The result fails if either fails. */
-        CompletionStage<?> after(CompletionStage<?> work) {
-            return work.whenComplete((done, failure) -> end(failure == null)).thenCompose(done -> written());
-        }
-
-        /** Its reminder has failed, and comes again. */
-        void drop() {
-            end(false);
-        }
-
-        private void end(boolean writes) {
-            List<CompletionStage<Void>> own = new ArrayList<>(1);
-            // The map's lock keeps a later call behind this write.
-            successors.computeIfPresent(subject, (same, held) -> {
-                if (held != this) {
-                    return held;
-                }
-                own.add(
-                        writes
-                                ? writeInOrder(subject, command)
-                                : CompletableFuture.failedStage(new IllegalStateException("its reminder has failed")));
-                return null;
-            });
-            own.forEach(outcome::complete);
-        }
-
-        private CompletionStage<Void> written() {
-            return outcome.thenCompose(write -> write);
-        }
-    }
-
-    private final Map<Subject, Successor> successors = new ConcurrentHashMap<>();
-
     /** The subjects that have calls under way. */
     private final Map<Subject, Line> lines = new ConcurrentHashMap<>();
 
@@ -118,12 +63,6 @@ final class EntityStore {
         return new Target(type.name(), type.slots(), type.durability() != null, type.quotaBytes(), id);
     }
 
-    /** Returns the command for a write that an application calls for, outside of an effect. */
-    private EntityCommand call(EntityCommand write) {
-        EntityMessage.Stored work = EntityGuard.finishedBy(type.name());
-        return work == null ? write : new EntityCommand.Finishing(work.depth(), write);
-    }
-
     <T> CompletionStage<T> read(EntityQuery query, Function<byte[], T> decode) {
         return store.query(ReadMode.LINEARIZABLE, () -> EntityCodec.encode(query), decode);
     }
@@ -137,8 +76,10 @@ final class EntityStore {
         try {
             return writeInOrder(
                     new Subject(id, null),
-                    call(new EntityCommand.Send(
-                            target(id), messageId, payload(message, Tracing.current()), node.wallMillis())));
+                    EntityGuard.call(
+                            type.name(),
+                            new EntityCommand.Send(
+                                    target(id), messageId, payload(message, Tracing.current()), node.wallMillis())));
         } catch (Packing.Refused refused) {
             return CompletableFuture.failedStage(refused.exception());
         }
@@ -150,31 +91,16 @@ final class EntityStore {
 
     /** Sets or cancels a reminder outside of an effect. */
     CompletionStage<Void> change(EntityContext entity, Step.Reminder reminder) {
-        Subject subject = new Subject(entity.id(), reminder.name());
-        Successor replaced = successors.remove(subject);
-        CompletionStage<Void> written = writeInOrder(subject, call(step(entity, reminder)));
-        if (replaced != null) {
-            replaced.outcome.complete(written);
-        }
-        return written;
+        Step step = new Step(target(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder));
+        return writeInOrder(new Subject(entity.id(), reminder.name()), EntityGuard.call(type.name(), step));
     }
 
-    /** Takes what a behavior makes of the reminder that it handles, and writes nothing yet. */
-    Successor succeed(EntityContext entity, Step.Reminder reminder) {
-        Step step = step(entity, reminder);
-        // A reminder that keeps setting itself finishes nothing, so it gets no deeper.
-        Successor next = new Successor(
+    /** Ends a reminder with its change of itself, unless it was cancelled or deleted meanwhile. */
+    CompletionStage<Void> replace(EntityContext entity, Step.Reminder reminder) {
+        Step.Settlement any = Step.Settlement.ofAny(reminder.name());
+        return writeInOrder(
                 new Subject(entity.id(), reminder.name()),
-                EntityGuard.finishedBy(type.name()) == null ? step : new EntityCommand.Finishing(0, step));
-        Successor replaced = successors.put(next.subject, next);
-        if (replaced != null) {
-            replaced.outcome.complete(next.written());
-        }
-        return next;
-    }
-
-    private Step step(EntityContext entity, Step.Reminder reminder) {
-        return new Step(target(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder));
+                new Step(target(entity.id()), entity.guard(), Step.ANY, any, Step.Change.of(reminder)));
     }
 
     private CompletionStage<Void> writeInOrder(Subject subject, EntityCommand command) {
@@ -198,7 +124,7 @@ final class EntityStore {
         try {
             if (failure != null) {
                 written.completeExceptionally(GroupClient.reasonOf(failure));
-            } else if (EntityCodec.decodeResult(answer).verdict() == EntityCommand.Verdict.DONE) {
+            } else if (EntityCodec.decodeResult(answer).verdict() != EntityCommand.Verdict.FENCED) {
                 written.complete(null);
             } else {
                 throw CoordinationException.refused(Reason.NOT_HOLDER, "the slot of the entity has moved");

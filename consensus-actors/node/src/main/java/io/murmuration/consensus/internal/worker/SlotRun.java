@@ -56,6 +56,8 @@ final class SlotRun implements Origin {
     /** The stored messages that their entities have yet to confirm, by id. */
     private final Map<String, EntityMessage.Stored> unconfirmed = new ConcurrentHashMap<>();
 
+    private final Successors successors = new Successors();
+
     SlotRun(LocalRegion<?> region, int slot, Leadership leadership) {
         this.region = region;
         this.slot = slot;
@@ -101,6 +103,10 @@ final class SlotRun implements Origin {
     /** Returns whether an entity has asked to be kept alive, and forgets that. */
     boolean ceasesToKeep(String id) {
         return keeping.remove(id);
+    }
+
+    Successors successors() {
+        return successors;
     }
 
     /** A stored message ends with the work, which may outlast the life of its entity a little. */

@@ -56,7 +56,7 @@ final class StashedMessages {
 
         CompletionStage<?> work = NO_WORK;
 
-        EntityStore.@Nullable Successor successor;
+        Successors.@Nullable Successor successor;
 
         /** Whether the behavior handles a part at this moment. */
         boolean isInHand;
@@ -158,6 +158,11 @@ final class StashedMessages {
     /** The message that was handled between two of its deliveries. The next one confirms it. */
     private @Nullable Waiting unconfirmed;
 
+    private @Nullable Stored inHand;
+
+    /** A persistent actor goes on with the last message that it took once that one's write ends. */
+    private @Nullable Stored lastTaken;
+
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
         restarts = AkkaStash.restartsOf(behavior);
@@ -226,7 +231,17 @@ final class StashedMessages {
         Map<Object, List<@Nullable Object>> marks = AkkaStash.restartsOf(before);
         List<Waiting> interrupted = all.stream().filter(each -> each.isInHand).toList();
         all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
+        Stored outer = inHand;
+        if (!waits && !AkkaStash.isOfWrite(element)) {
+            lastTaken = all.stream()
+                    .filter(each -> each.isInHand)
+                    .map(each -> each.message)
+                    .findFirst()
+                    .orElse(null);
+        }
+        inHand = lastTaken;
         return next -> {
+            inHand = outer;
             Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
             all.forEach(each -> each.took(now, now != before));
             // The next element may replace the supervisor, with its count.
@@ -251,33 +266,18 @@ final class StashedMessages {
         }
     }
 
-    /** Returns the message that the behavior handles, as far as it shows; else that of the mailbox. */
+    /** Returns the message that the behavior handles; null while it handles any other. */
     @Nullable
-    Stored inHandOr(@Nullable Stored delivered) {
-        Waiting found = last(each -> each.isInHand);
-        if (found == null && delivered == null) {
-            found = last(Waiting::hasMoved);
-        }
-        return found == null ? delivered : found.message;
-    }
-
-    /** Returns whether the behavior may be handling this reminder from a stash. */
-    boolean handles(String reminder) {
-        return last(each -> each.message.settlement().isOfReminder(reminder) && each.hasMoved()) != null;
+    Stored inHand() {
+        return inHand;
     }
 
     /** Keeps the change of a reminder until that has left its stash. */
-    void succeed(EntityStore.Successor next) {
-        Waiting own = last(each -> each.message.settlement().isOfReminder(next.name()) && each.hasMoved());
-        if (own == null) {
-            next.drop();
-        } else {
-            own.successor = next;
-        }
-    }
-
-    private @Nullable Waiting last(Predicate<Waiting> which) {
-        return all.stream().filter(which).reduce((first, second) -> second).orElse(null);
+    void succeed(Stored reminder, Successors.Successor next) {
+        all.stream()
+                .filter(each -> each.message.equals(reminder))
+                .findFirst()
+                .ifPresentOrElse(each -> each.successor = next, next::drop);
     }
 
     /** The actor has returned from a message or a signal, and has this behavior now. */
@@ -286,6 +286,7 @@ final class StashedMessages {
             restarted();
         }
         restarts = AkkaStash.restartsOf(now);
+        inHand = null;
         if (!AkkaStash.wouldTake(now)) {
             all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
         }
