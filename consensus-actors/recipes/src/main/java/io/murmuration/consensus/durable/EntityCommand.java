@@ -32,7 +32,21 @@ public sealed interface EntityCommand
         /** The reserve of the store, within the quota of its type. */
         RESERVE,
         /** The reserve, also beyond that quota. */
-        BEYOND_QUOTA
+        BEYOND_QUOTA;
+
+        /**
+         * Returns the room for the calls of that stored work. No quota holds it up, as a backlog
+         * may be what fills it. But a single reminder may set itself again, so it passes only the
+         * quota of its own type. A repeated one is new work.
+         */
+        public static Room of(Step.Settlement work, boolean isOwnType) {
+            if (!work.isOfReminder()) {
+                return BEYOND_QUOTA;
+            } else if (work.next() != null) {
+                return OF_NEW_WORK;
+            }
+            return isOwnType ? BEYOND_QUOTA : RESERVE;
+        }
     }
 
     /** Deletes the state and the reminders of an entity, wherever it runs. */

@@ -122,17 +122,24 @@ final class Bank extends PlannedCluster<DurablePlan> {
             fullBytes = BURST_BYTES + store.footprint().takenBytes();
         }
         long desks = 1 + upTo(oneIn(2) ? 2 : 50);
+        long accepted = runBurst(Saga.DESK, desks);
+        judge.sagasEnded(
+                accepted, account(Saga.STOCK), read(KEYS.state(Saga.DESK)).size());
+        judge.plainSagasEnded(runBurst(Saga.PLAIN + Saga.DESK, desks));
+    }
+
+    /** Stores orders until one is refused, and returns their number when nothing is left. */
+    private long runBurst(String desk, long desks) {
         long accepted = 0;
         try {
             for (; ; accepted++) {
-                submit(send(Saga.DESK + upTo(desks), new Order(Order.Kind.PLACE, ++numbered, "", 0), ""));
+                submit(send(desk + upTo(desks), new Order(Order.Kind.PLACE, ++numbered, "", 0), ""));
             }
         } catch (CoordinationException full) {
             Invariant.SOUND.require(full.reason() == Reason.QUOTA, full::toString);
         }
         settle(Invariant.DRAINS);
-        judge.sagasEnded(
-                accepted, account(Saga.STOCK), read(KEYS.state(Saga.DESK)).size());
+        return accepted;
     }
 
     private boolean isSettled() {

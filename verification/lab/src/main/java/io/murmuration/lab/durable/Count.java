@@ -16,6 +16,7 @@ enum Count {
     NOTES_REPEATED,
     SET_ASIDE,
     SAGAS,
+    PLAIN_SAGAS,
     NODES_ENDED,
     STEPS_FENCED,
     STEPS_STALE,

@@ -14,6 +14,7 @@ import io.murmuration.consensus.durable.EntityQuery;
 import io.murmuration.consensus.durable.Item;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.durable.Trials;
+import io.murmuration.consensus.entity.Loss;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -226,18 +227,41 @@ final class Holder implements Courier.Effects {
 
     @Override
     public void deliver(String id, Item item, Step.Settlement settlement) {
-        Order order = Order.parse(item.value().message().bytes().utf8());
+        Order order = orderOf(item);
         Consumer<Ending> delivered = ending -> after(shortly(), () -> courier.delivered(id, ending, bank.nowMillis()));
         after(shortly(), () -> {
             if (id.equals(Account.NOTES)) {
                 bank.judge.noted(order);
                 delivered.accept(Ending.HANDLED);
+            } else if (id.startsWith(Saga.PLAIN)) {
+                handlePlain(id, item, settlement, delivered);
             } else if (order.kind() == Order.Kind.FATAL) {
                 bank.end(this);
             } else {
                 lifeOf(id).arrive(order, settlement, (ending, answer) -> delivered.accept(ending));
             }
         });
+    }
+
+    /** A plain entity calls {@code send}, and confirms its message when that is stored. */
+    private void handlePlain(String id, Item item, Step.Settlement settlement, Consumer<Ending> delivered) {
+        Order order = orderOf(item);
+        EntityCommand.Send send = Saga.handlePlain(id, order, bank);
+        if (send == null) {
+            bank.judge.plainSagaEnded(order);
+            delivered.accept(Ending.HANDLED);
+            return;
+        }
+        var call = new EntityCommand.Call(
+                bank.target(id).sender(), item.value().source().depth(), EntityCommand.Room.of(settlement, true), send);
+        request(
+                () -> bank.submit(call),
+                stored -> delivered.accept(Ending.HANDLED),
+                why -> delivered.accept(Ending.postponed(Loss.unknown(why.reason(), why.toString()))));
+    }
+
+    private static Order orderOf(Item item) {
+        return Order.parse(item.value().message().bytes().utf8());
     }
 
     @Override

@@ -20,6 +20,7 @@ final class Judge {
     private final Map<Long, Boolean> told = new LinkedHashMap<>();
 
     private final Set<Long> poison = new TreeSet<>();
+    private final Set<Long> plainSagas = new TreeSet<>();
     private final List<Order> notes = new ArrayList<>();
 
     Judge(Bank bank) {
@@ -80,6 +81,17 @@ final class Judge {
                 () -> stock.balance() + " of " + accepted + " sagas have reached the stock, " + desks
                         + " desks are open");
         bank.tally().add(Count.SAGAS, accepted);
+    }
+
+    void plainSagaEnded(Order last) {
+        plainSagas.add(last.number());
+    }
+
+    void plainSagasEnded(long accepted) {
+        Invariant.DRAINS.require(
+                plainSagas.size() == accepted,
+                () -> plainSagas.size() + " of " + accepted + " sagas of plain entities have ended");
+        bank.tally().add(Count.PLAIN_SAGAS, accepted);
     }
 
     private void checkEnds(Map<String, List<Order>> orders) {

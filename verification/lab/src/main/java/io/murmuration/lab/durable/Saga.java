@@ -1,8 +1,10 @@
 package io.murmuration.lab.durable;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.consensus.durable.Step;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work that grows with each step but its last. A desk keeps an order and asks the stock, the stock
@@ -12,6 +14,9 @@ final class Saga {
 
     static final String DESK = "desk";
     static final String STOCK = "stock";
+
+    /** Begins the id of a desk or stock that is not durable, and so has no state. */
+    static final String PLAIN = "plain-";
 
     private static final int ORDER_CHARS = 200;
     private static final String ANSWER = "x".repeat(150);
@@ -28,6 +33,15 @@ final class Saga {
             return new Step.Change(false, desk(count + 1), List.of(), List.of(request));
         }
         return new Step.Change(count <= 1, count <= 1 ? null : desk(count - 1), List.of(), List.of());
+    }
+
+    /** Returns what a plain entity sends for an order; null for the last of a saga. */
+    static EntityCommand.@Nullable Send handlePlain(String id, Order order, Bank bank) {
+        return switch (order.kind()) {
+            case PLACE -> bank.send(PLAIN + STOCK, order.as(Order.Kind.RESERVE, id), "");
+            case RESERVE -> bank.send(order.other(), order.as(Order.Kind.RESERVED, ANSWER), "");
+            default -> null;
+        };
     }
 
     private static Bytes desk(long open) {

@@ -43,6 +43,12 @@ class DurablePlantedBugTest {
             Bug.of("table", "first steps may take all the room of later ones")
                     .at("durable.EntityTable", "changes.depth + 2", "2")
                     .foundBy("DRAINS"),
+            Bug.of("table", "the calls of all plain entities have one sender")
+                    .at("durable.EntityTable", "beginEffect(call.sender());", "beginEffect(0);")
+                    .foundBy("DRAINS"),
+            Bug.of("table", "the calls of a plain entity are new work")
+                    .at("durable.EntityTable", "call.room() == EntityCommand.Room.BEYOND_QUOTA", "false")
+                    .foundBy("DRAINS"),
             Bug.of("courier", "no message passes one that has no room")
                     .at("durable.Courier", "reason == Reason.QUOTA", "reason == Reason.MACHINE")
                     .foundBy("DRAINS", "WAITS_QUIETLY"),

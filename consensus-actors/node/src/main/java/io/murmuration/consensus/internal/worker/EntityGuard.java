@@ -191,22 +191,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         }
         long sender = guard.run.region.store().target(guard.id()).sender();
         EntityMessage.Stored work = guard.inHand();
+        boolean isOwnType = guard.run.region.type().name().equals(type);
         return work == null
                 ? new EntityCommand.Call(sender, 0, Room.OF_NEW_WORK, write)
-                : new EntityCommand.Call(sender, work.depth(), guard.roomOf(work.settlement(), type), write);
-    }
-
-    /**
-     * No quota holds stored work up, as a backlog may be what fills it. But a single reminder may
-     * set itself again, so it passes only the quota of its own type. A repeated one is new work.
-     */
-    private Room roomOf(Step.Settlement work, String type) {
-        if (!work.isOfReminder()) {
-            return Room.BEYOND_QUOTA;
-        } else if (work.next() != null) {
-            return Room.OF_NEW_WORK;
-        }
-        return run.region.type().name().equals(type) ? Room.BEYOND_QUOTA : Room.RESERVE;
+                : new EntityCommand.Call(sender, work.depth(), Room.of(work.settlement(), isOwnType), write);
     }
 
     @Override
