@@ -142,9 +142,15 @@ public final class EntityTable {
         if (item == null) {
             return Verdict.DONE;
         }
-        long revision = revisionOf(entity.pending().concat(item.name()));
-        boolean isThere = item.revision() == Step.Settlement.STORED ? revision > 0 : revision == item.revision();
+        KeyValue entry = keys.get(entity.pending().concat(item.name()));
+        boolean isThere =
+                entry != null && (item.namesMessage() ? markOf(entry) : entry.modRevision()) == item.revision();
         return isThere ? Verdict.DONE : Verdict.GONE;
+    }
+
+    private static long markOf(KeyValue item) {
+        Payload message = Pending.decode(item.value()).message();
+        return Step.Settlement.markOf(message.manifest(), message.bytes());
     }
 
     /** Returns the room that a step takes. */
@@ -423,7 +429,7 @@ public final class EntityTable {
                 return;
             }
             // The calls of a plain reminder that keeps setting itself must not get ever more room.
-            depth = settlement.revision() == Step.Settlement.STORED
+            depth = settlement.namesMessage()
                     ? 0
                     : Pending.Source.of(entry.value()).depth();
             // A trial counts as a failure in advance.

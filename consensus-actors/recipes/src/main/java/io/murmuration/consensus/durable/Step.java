@@ -61,16 +61,25 @@ public record Step(
             @Nullable String error,
             boolean needsRoom) {
 
-        /** As a revision, it stands for any that the item has. */
-        static final long STORED = 0;
-
         public Settlement(Bytes name, long revision, Pending.@Nullable Progress next, @Nullable String error) {
             this(name, revision, next, error, false);
         }
 
-        /** Returns the end of whichever reminder is stored under this name. */
-        public static Settlement ofAny(String reminder) {
-            return new Settlement(EntityKeys.reminder(reminder), STORED, null, null);
+        /**
+         * Returns the end of the same item for as long as it has this message. Its revision changes
+         * with each failure, as while it waits in a stash.
+         */
+        public Settlement whileItHas(String manifest, Bytes message) {
+            return new Settlement(name, markOf(manifest, message), null, null);
+        }
+
+        /** Returns what stands for a message in the place of a revision. It is negative. */
+        static long markOf(String manifest, Bytes message) {
+            return Bytes.of(manifest).concat(message).fingerprint() | Long.MIN_VALUE;
+        }
+
+        boolean namesMessage() {
+            return revision < 0;
         }
 
         public boolean isOfReminder(String reminder) {

@@ -61,6 +61,8 @@ class PlainEntityQuotaTest {
                 stash -> Behaviors.receiveMessage(order -> {
                     switch (order.kind()) {
                         case "count later" -> entity.remind("r", SECOND, new Order("count", "i"));
+                        case "open later" -> entity.remind("o", SECOND, new Order("open", ""));
+                        case "replace" -> entity.remind("r", SECOND.multipliedBy(5), new Order("arrived", ""));
                         case "open" -> {
                             return Guards.unstashAll(stash, working(entity));
                         }
@@ -106,6 +108,7 @@ class PlainEntityQuotaTest {
                 }
                 case "pass on" -> entity.confirmAfter(receivers.entity("bob").send(arrival));
                 case "cancel" -> entity.forget("r");
+                case "fail" -> entity.confirmAfter(CompletableFuture.failedStage(new IllegalStateException("planted")));
                 case "circle" ->
                     entity.confirmAfter(senders.entity(order.text()).send(new Order("arrived", "x".repeat(2_000))));
                 case "wait later" -> entity.remind("r", SECOND, new Order("wait", ""));
@@ -214,6 +217,37 @@ class PlainEntityQuotaTest {
         pass(10);
 
         assertThat(log).containsOnlyOnce("wait");
+    }
+
+    @Test
+    void aReminderThatWasReplacedInAStashLeavesTheNewOneAlone() {
+        send(senders, "stasher", "count later", "");
+        pass(3);
+        senders.entity("stasher").tell(new Order("replace", ""));
+        senders.entity("stasher").tell(new Order("open", ""));
+        pass(30);
+
+        assertThat(log).containsOnlyOnce("count", "arrived");
+    }
+
+    @Test
+    void aMessageFromAStashDoesNotFailWithTheWorkOfALaterOne() {
+        send(senders, "stasher", "arrived", "");
+        pass(1);
+        senders.entity("stasher").tell(new Order("fail", ""));
+        senders.entity("stasher").tell(new Order("open", ""));
+        pass(30);
+
+        assertThat(log).containsExactly("arrived", "fail");
+    }
+
+    @Test
+    void aReminderDoesNotFailWithTheWorkOfAMessageThatItUnstashes() {
+        senders.entity("stasher").tell(new Order("fail", ""));
+        senders.entity("stasher").tell(new Order("open later", ""));
+        pass(30);
+
+        assertThat(log).containsExactly("fail");
     }
 
     @Test

@@ -153,7 +153,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         if (own == null || !own.settlement().isOfReminder(reminder.name())) {
             return awaited(run.successors().write(store, this, reminder));
         }
-        Successors.Successor next = run.successors().add(store, this, reminder);
+        Successors.Successor next = run.successors().add(store, this, own, reminder);
         if (own.equals(stored)) {
             successor = next;
         } else {
@@ -204,7 +204,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         } else if (stashed != null) {
             stashed.confirmAfter(work);
         }
-        if (stored != null) {
+        if (stored != null && (stashed == null || !stashed.isInterrupted(stored))) {
             addConfirmation(work);
         }
     }

@@ -95,12 +95,13 @@ final class EntityStore {
         return writeInOrder(new Subject(entity.id(), reminder.name()), EntityGuard.call(type.name(), step));
     }
 
-    /** Ends a reminder with its change of itself, unless it was cancelled or deleted meanwhile. */
-    CompletionStage<Void> replace(EntityContext entity, Step.Reminder reminder) {
-        Step.Settlement any = Step.Settlement.ofAny(reminder.name());
+    /** Ends a reminder with its change of itself, unless it was cancelled or replaced meanwhile. */
+    CompletionStage<Void> replace(EntityContext entity, EntityMessage.Stored own, Step.Reminder reminder) {
+        Step.Settlement end = own.settlement()
+                .whileItHas(own.packed().manifest(), Bytes.wrap(own.packed().bytes()));
         return writeInOrder(
                 new Subject(entity.id(), reminder.name()),
-                new Step(target(entity.id()), entity.guard(), Step.ANY, any, Step.Change.of(reminder)));
+                new Step(target(entity.id()), entity.guard(), Step.ANY, end, Step.Change.of(reminder)));
     }
 
     private CompletionStage<Void> writeInOrder(Subject subject, EntityCommand command) {

@@ -127,7 +127,11 @@ final class StashedMessages {
         }
 
         boolean hasMoved() {
-            return wasInHand || !stashes.elements().containsAll(parts);
+            return wasInHand || isMissing();
+        }
+
+        boolean isMissing() {
+            return !stashes.elements().containsAll(parts);
         }
 
         /** Returns whether it was handled, and is in no stash of this behavior in any form. */
@@ -159,6 +163,9 @@ final class StashedMessages {
     private @Nullable Waiting unconfirmed;
 
     private @Nullable Stored inHand;
+
+    /** Whether an exception has hidden what the behavior handles, until the actor returns. */
+    private boolean isUnsure;
 
     /** A persistent actor goes on with the last message that it took once that one's write ends. */
     private @Nullable Stored lastTaken;
@@ -257,10 +264,13 @@ final class StashedMessages {
         all.forEach(each -> each.stashes.follow(next));
     }
 
-    /** The behavior has named work that confirms its message, which may be one from a stash. */
+    /**
+     * The behavior has named work that confirms its message, which may be one from a stash. Any that
+     * has left its stash without a guard may be that message.
+     */
     void confirmAfter(CompletionStage<?> work) {
         for (Waiting each : all) {
-            if (each.hasMoved()) {
+            if (each.isInHand || each.message.equals(inHand) || each.isMissing() || (isUnsure && each.wasInHand)) {
                 each.work = each.work.thenCombine(work, (first, second) -> true);
             }
         }
@@ -270,6 +280,13 @@ final class StashedMessages {
     @Nullable
     Stored inHand() {
         return inHand;
+    }
+
+    /** Returns whether the handler of this message waits while it unstashes another one. */
+    boolean isInterrupted(Stored message) {
+        return !isUnsure
+                && !message.equals(inHand)
+                && all.stream().anyMatch(each -> each.isNew && !each.isInHand && each.message.equals(message));
     }
 
     /** Keeps the change of a reminder until that has left its stash. */
@@ -287,6 +304,7 @@ final class StashedMessages {
         }
         restarts = AkkaStash.restartsOf(now);
         inHand = null;
+        isUnsure = false;
         if (!AkkaStash.wouldTake(now)) {
             all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
         }
@@ -333,6 +351,7 @@ final class StashedMessages {
     /** Lets those come again that the behavior handles at this moment. */
     void failInHand(String why) {
         failEach(each -> each.isInHand, why);
+        isUnsure = true;
     }
 
     /** Lets all come again. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * What the reminders of a slot's plain entities have made of themselves. Such a change waits for
@@ -21,8 +22,8 @@ final class Successors {
     private final Map<Name, Successor> waiting = new ConcurrentHashMap<>();
 
     /** Takes a reminder's change of itself, and writes nothing yet. */
-    Successor add(EntityStore store, EntityContext entity, Step.Reminder change) {
-        Successor next = new Successor(store, entity, change);
+    Successor add(EntityStore store, EntityContext entity, EntityMessage.Stored own, Step.Reminder change) {
+        Successor next = new Successor(new Name(entity.id(), change.name()), () -> store.replace(entity, own, change));
         Successor replaced = waiting.put(next.name, next);
         if (replaced != null) {
             replaced.outcome.complete(next.written());
@@ -41,19 +42,15 @@ final class Successors {
     }
 
     final class Successor {
-        private final EntityStore store;
-        private final EntityContext entity;
-        private final Step.Reminder change;
         private final Name name;
+        private final Supplier<CompletionStage<Void>> write;
 
         /** Completes with its write, or with that of the call which has taken its place. */
         private final CompletableFuture<CompletionStage<Void>> outcome = new CompletableFuture<>();
 
-        private Successor(EntityStore store, EntityContext entity, Step.Reminder change) {
-            this.store = store;
-            this.entity = entity;
-            this.change = change;
-            name = new Name(entity.id(), change.name());
+        private Successor(Name name, Supplier<CompletionStage<Void>> write) {
+            this.name = name;
+            this.write = write;
         }
 
         /** Writes it once the work has succeeded. The result fails if either fails. */
@@ -75,7 +72,7 @@ final class Successors {
                 }
                 own.add(
                         writes
-                                ? store.replace(entity, change)
+                                ? write.get()
                                 : CompletableFuture.failedStage(new IllegalStateException("its reminder has failed")));
                 return null;
             });
@@ -83,7 +80,7 @@ final class Successors {
         }
 
         private CompletionStage<Void> written() {
-            return outcome.thenCompose(write -> write);
+            return outcome.thenCompose(written -> written);
         }
     }
 }
