@@ -40,6 +40,9 @@ public final class ClusterRecord {
     private static final String FORMAT = "murmuration-record 1";
     private static final int FORMERS = 100;
 
+    /** The age of a cluster that the record does not list. */
+    private static final int FOREIGN = Integer.MAX_VALUE;
+
     /** Lasts through all generations. */
     long store;
 
@@ -128,13 +131,40 @@ public final class ClusterRecord {
      */
     void beginsWith(@Nullable Saved from, @Nullable ClusterRecord former) {
         boolean isChosen = former != null && !Objects.equals(from, former.backup);
-        if (former != null && former.state == State.CLOSED && isChosen) {
+        if (former != null && isChosen && former.isGivenUpFor(from)) {
             givenUp = former.cluster;
         }
         // A backup may lack writes of groups, and still have all of the store.
         if (!isWhole && (former == null || !former.isWhole || isChosen)) {
             rollbacks = rollbacks.and(aliveMicros, beganMicros);
         }
+    }
+
+    /** Returns whether only a person leads from this cluster to a backup that it does not name. */
+    private boolean isGivenUpFor(@Nullable Saved other) {
+        if (state == State.CLOSED || other == null || precedesChoice(other.cluster())) {
+            return true;
+        } else if (backup == null) {
+            // The first record of a cluster of milestone 4 does not know the origin of that.
+            return beganMicros != 0 && ageOf(other.cluster()) == FOREIGN;
+        } else if (other.cluster() != backup.cluster()) {
+            return ageOf(other.cluster()) >= ageOf(backup.cluster());
+        }
+        return other.term() != backup.term() ? other.term() < backup.term() : other.index() < backup.index();
+    }
+
+    /** Returns how many clusters have followed that one. */
+    private int ageOf(long other) {
+        return other == cluster ? 0 : formers.contains(other) ? 1 + formers.indexOf(other) : FOREIGN;
+    }
+
+    private boolean precedesChoice(long other) {
+        return givenUp != 0 && ageOf(other) >= ageOf(givenUp);
+    }
+
+    /** Returns whether a newer backup of that cluster replaces one that a person has chosen. */
+    public boolean isSecondChoice(long of) {
+        return backup != null && precedesChoice(backup.cluster()) && precedesChoice(of);
     }
 
     public long cluster() {

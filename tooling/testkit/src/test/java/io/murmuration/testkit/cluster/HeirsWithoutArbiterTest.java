@@ -241,24 +241,59 @@ class HeirsWithoutArbiterTest {
         assertThat(namesIn("folder", ".backup")).containsExactlyInAnyOrderElementsOf(before);
     }
 
+    private void moveBackupsAwayBut(List<String> kept) throws IOException {
+        for (String name : namesIn("folder", ".backup")) {
+            if (!kept.contains(name)) {
+                Files.move(top.resolve("folder").resolve(name), top.resolve(name));
+            }
+        }
+    }
+
+    /** Returns the backups that a cluster with this value has added. */
+    private List<String> runClusterWith(String value) throws IOException {
+        List<String> before = namesIn("folder", ".backup");
+        Instance only = launch(1, "old").get(0);
+        put(only, value);
+        platform.stop(List.of(only));
+        return namesIn("folder", ".backup").stream()
+                .filter(name -> !before.contains(name))
+                .toList();
+    }
+
     @Test
-    void aStaleDiskDoesNotUndoTheChoiceOfAnOlderBackup() throws IOException {
-        Instance first = launch(1, "old").get(0);
-        put(first, "good");
-        platform.stop(List.of(first));
-        List<String> good = namesIn("folder", ".backup");
+    void aSecondChoiceOfABackupCountsAlthoughTheFirstHasCrashed() throws IOException {
+        List<String> monday = runClusterWith("monday");
+        List<String> tuesday = runClusterWith("tuesday");
+        moveBackupsAwayBut(monday);
+        Instance first = platform.start(1).get(0);
+        assertThat(read(platform, first)).isEqualTo("monday");
+        platform.crash(List.of(first));
+        assertThat(namesIn("folder", ".backup")).containsExactlyInAnyOrderElementsOf(monday);
+
+        for (String name : tuesday) {
+            Files.move(top.resolve(name), top.resolve("folder").resolve(name));
+        }
+
+        assertThat(read(platform, platform.start(1).get(0))).isEqualTo("tuesday");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStaleDiskDoesNotUndoTheChoiceOfAnOlderBackup(boolean hasCrashed) throws IOException {
+        List<String> good = runClusterWith("good");
+        runClusterWith("bad");
         Instance second = launch(1, "old").get(0);
         Instance stale = launch(1, "old").get(0);
         put(second, "bad");
         platform.pass(A_WHILE);
         platform.crash(List.of(stale));
         platform.pass(A_WHILE.multipliedBy(2));
-        platform.stop(List.of(second));
-        for (String name : namesIn("folder", ".backup")) {
-            if (!good.contains(name)) {
-                Files.move(top.resolve("folder").resolve(name), top.resolve(name));
-            }
+        if (hasCrashed) {
+            platform.crash(List.of(second));
+        } else {
+            platform.stop(List.of(second));
         }
+        moveBackupsAwayBut(good);
         put(platform.start(1).get(0), "good");
         platform.crash(platform.running);
 

@@ -141,7 +141,7 @@ public final class TransientBackups {
     /**
      * Returns the backup that has most of the store, after reading and checking all of it. One that
      * is newer than the record's counts only if the record's cluster has written it, one whose
-     * replica that continues, or a later one of milestone 4.
+     * replica that continues, or a later one of milestone 4, or if a person has put it back.
      *
      * @param record null if there is none
      * @return empty if there is no backup
@@ -273,7 +273,8 @@ public final class TransientBackups {
             // The replica may have had more than the backup whose name its claim has kept.
             Saved recorded = record.backup();
             boolean isOutdated = recorded != null && ClusterIdLineage.continues(recorded.cluster(), cluster);
-            return ClusterIdLineage.continues(record.cluster(), cluster) && !isOutdated ? summary : null;
+            boolean isContinued = ClusterIdLineage.continues(record.cluster(), cluster) && !isOutdated;
+            return isContinued || record.isSecondChoice(cluster) ? summary : null;
         }
         // The first record of a cluster of milestone 4 names no backup, and no former cluster.
         boolean isOrigin = record.backup() == null && clusters().follows(record.cluster(), cluster);
