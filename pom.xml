@@ -71,41 +71,41 @@
     <release.maintainer/>
     <release.email/>
 
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <scala.binary>2.13</scala.binary>
     <akka.version>2.8.5</akka.version>
     <!-- For tooling/pekko/build. -->
-    <pekko.version>1.7.0</pekko.version>
+    <pekko.version>1.7.1</pekko.version>
     <scala.version>2.13.18</scala.version>
     <scala-java8-compat.version>1.0.2</scala-java8-compat.version>
-    <config.version>1.4.9</config.version>
+    <config.version>1.4.10</config.version>
     <slf4j.version>2.0.20</slf4j.version>
     <agrona.version>1.23.1</agrona.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <micrometer.version>1.15.12</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <vertx.version>5.2.3</vertx.version>
-    <netty.version>4.2.20.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <vertx.version>5.2.5</vertx.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>4.0.0</mariadb.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.4.8</jline.version>
+    <jline.version>4.7.1</jline.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <guava.version>33.7.2-jre</guava.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
 
     <errorprone.name>ErrorProne</errorprone.name>
@@ -131,8 +131,8 @@
     <test.jvm.forks>2</test.jvm.forks>
     <!-- Tests without a tag never wait. A second JVM pays only in a module for which all others wait. -->
     <test.untagged.forks>1</test.untagged.forks>
-    <!-- What newer Java versions ask for; filled in by a profile below. -->
-    <test.jvm.newer/>
+    <!-- Akka and Agrona use sun.misc.Unsafe, and JLine native calls. Java warns of both. -->
+    <test.jvm.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.access>
     <checks.no.classes>true</checks.no.classes>
     <!-- Only a module that is run, not embedded, chooses the logging back end of its user. -->
     <ships.logback>false</ships.logback>
@@ -219,6 +219,7 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency>
         <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version>
@@ -395,7 +396,7 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -420,14 +421,14 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <forkCount>${test.jvm.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Tests start tasks that block with CompletableFuture.runAsync. From Java 25 on these always share the common pool,
+          <!-- Tests start tasks that block with CompletableFuture.runAsync. These share the common pool,
                which has a single thread on two processors. Fifty JVMs load the same libraries: they do not verify them. -->
-          <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} -XX:ReservedCodeCacheSize=240m ${test.jvm.heap} -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xshare:auto -Dakka.logger-startup-timeout=60s -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm.newer}</argLine>
+          <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} -XX:ReservedCodeCacheSize=240m ${test.jvm.heap} -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xshare:auto -Dakka.logger-startup-timeout=60s -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm.access}</argLine>
           <!-- Tests of a class with real nodes may run at once, as they wait most of the time: @Execution(CONCURRENT). -->
           <properties>
             <configurationParameters>
@@ -460,7 +461,7 @@
       </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
         <!-- Not in package, where the launcher's build ends. -->
         <executions>
           <execution><id>sources</id><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution>
@@ -468,7 +469,7 @@
       </plugin>
       <plugin>
         <!-- An installed POM needs the value of `revision` in place of its name. -->
-        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.8.0</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.10.2</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -479,17 +480,17 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <dependencies>
-          <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.12.1</version></dependency>
+          <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.14.0</version></dependency>
         </dependencies>
         <executions>
           <execution>
             <id>build</id><phase>${lint.phase}</phase><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
                 <requirePluginVersions/>
               </rules>
             </configuration>
@@ -527,9 +528,7 @@
               <skip>${checks.no.classes}</skip>
               <rules>
                 <enforceBytecodeVersion>
-                  <maxJdkVersion>17</maxJdkVersion>
-                  <!-- JLine loads these from Java 22 on and has others for Java 17. -->
-                  <ignoreClasses><ignoreClass>org.jline.terminal.impl.ffm.*</ignoreClass></ignoreClasses>
+                  <maxJdkVersion>25</maxJdkVersion>
                 </enforceBytecodeVersion>
                 <banDuplicateClasses><findAllDuplicates>true</findAllDuplicates></banDuplicateClasses>
               </rules>
@@ -802,14 +801,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- Akka and Agrona use sun.misc.Unsafe, JLine native calls: allowed before, warned about since. -->
-      <id>newer-java</id>
-      <activation><jdk>[24,)</jdk></activation>
-      <properties>
-        <test.jvm.newer>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.newer>
-      </properties>
     </profile>
   </profiles>
 </project>

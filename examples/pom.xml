@@ -16,10 +16,7 @@
     <ships.logback>true</ships.logback>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- Those of that release of Spring Boot. -->
-    <micrometer.version>1.18.0</micrometer.version>
-    <logback.version>1.6.6</logback.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
   <dependencyManagement>
     <dependencies>

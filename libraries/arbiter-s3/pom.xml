@@ -14,7 +14,7 @@
   <properties>
     <module.name>io.murmuration.arbiter.s3</module.name>
     <test.jvm.forks>1</test.jvm.forks>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-actors</artifactId></dependency>

@@ -14,7 +14,7 @@
   <properties>
     <module.name>io.murmuration.bucket4j</module.name>
     <test.jvm.forks>1</test.jvm.forks>
-    <bucket4j.version>8.21.0</bucket4j.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-actors</artifactId></dependency>

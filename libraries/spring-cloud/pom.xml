@@ -14,11 +14,8 @@
   <properties>
     <module.name>io.murmuration.spring.cloud</module.name>
     <test.jvm.forks>1</test.jvm.forks>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
-    <!-- Those of that release of Spring Boot. -->
-    <micrometer.version>1.18.0</micrometer.version>
-    <logback.version>1.6.6</logback.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
   <dependencyManagement>
     <dependencies>

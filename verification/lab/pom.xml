@@ -53,13 +53,13 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <!-- For plots as PNG files. What it needs for other formats stays out. -->
     <dependency>
-      <groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>3.8.8</version>
+      <groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>4.0.4</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-akka-lease</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-fencing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-micrometer</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.5.252</version><scope>test</scope></dependency>
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.6.260</version><scope>test</scope></dependency>
     <!-- A pool for the arbiter, in the version that the journal below brings. -->
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>4.0.3</version><scope>test</scope></dependency>
     <!-- Event-sourced entities. The journal names an older Akka. -->
@@ -72,7 +72,7 @@
     <!-- The models of Kubernetes, which have a Jackson of their own. -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>8.0.0</version><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>8.0.0</version><scope>test</scope></dependency>
-    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>3.2.3</version><scope>test</scope></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>3.3.1</version><scope>test</scope></dependency>
     <!-- Makes the key of a trial release, and verifies its signatures. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpg-jdk18on</artifactId><version>${bouncycastle.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

@@ -10,7 +10,7 @@
   <artifactId>kotlin</artifactId>
   <description>An application in Kotlin.</description>
   <properties>
-    <kotlin.version>2.4.21</kotlin.version>
+    <kotlin.version>2.5.0</kotlin.version>
     <!-- No process of the compiler outlives the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
   </properties>

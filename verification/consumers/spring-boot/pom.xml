@@ -33,7 +33,7 @@
     <resources><resource><directory>resources</directory></resource></resources>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.0</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.9.1</version>
         <executions>
           <execution>
             <id>application</id><phase>generate-sources</phase><goals><goal>add-source</goal></goals>

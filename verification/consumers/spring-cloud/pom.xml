@@ -11,7 +11,7 @@
   <description>An application of Spring Cloud, with Spring Boot 4.</description>
 
   <properties>
-    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
 
   <dependencyManagement>
