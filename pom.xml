@@ -442,7 +442,6 @@
           <systemPropertyVariables>
             <murmuration.root>${maven.multiModuleProjectDirectory}</murmuration.root>
             <murmuration.results>${test.results}</murmuration.results>
-            <murmuration.build.java>${java.home}</murmuration.build.java>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -2,12 +2,12 @@
 #   deploy/package/build deploy/docker
 #   docker build -t murmuration deploy/docker
 
-FROM eclipse-temurin:21-jdk AS build
+FROM eclipse-temurin:25-jdk AS build
 ADD murmuration.tar.gz /opt/
 # A Java with the modules that a node uses, and archives of classes, which halve the time of a start.
 RUN mv /opt/murmuration-* /opt/murmuration \
  && jlink --output /opt/java --strip-debug --no-header-files --no-man-pages --add-modules \
-java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.naming.dns,jdk.net,jdk.unsupported \
+java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.httpserver,jdk.jfr,jdk.naming.dns,jdk.net,jdk.unsupported \
  && /opt/java/bin/java -Xshare:dump \
  && JAVA_HOME=/opt/java /opt/murmuration/bin/murmuration --version \
  && JAVA_HOME=/opt/java /opt/murmuration/bin/murmuration node --etcd 127.0.0.1:2379 --help >/dev/null

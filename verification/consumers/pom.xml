@@ -11,7 +11,7 @@
 
   <modules>
     <module>plain</module>
-    <module>newer-jackson</module>
+    <module>own-jackson</module>
     <module>spring-boot</module>
     <module>spring-boot-3</module>
     <module>spring-boot-shop</module>
@@ -27,7 +27,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <murmuration.version>0.1.0-SNAPSHOT</murmuration.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <newer-jackson.version>2.23.0</newer-jackson.version>
+    <own-jackson.version>2.22.4</own-jackson.version>
     <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 

@@ -12,7 +12,7 @@
 
   <properties>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-cloud.version>2025.0.0</spring-cloud.version>
+    <spring-cloud.version>2025.0.3</spring-cloud.version>
     <junit.version>6.1.3</junit.version>
     <tests>${project.basedir}/../../../libraries/spring-cloud/src/test</tests>
     <!-- The tests do without the settings of the application. -->

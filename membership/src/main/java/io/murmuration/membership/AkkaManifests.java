@@ -28,6 +28,7 @@ public final class AkkaManifests extends ClassLoader {
      * The settings have to be read by the loader that the actor system gets, as otherwise those of
      * all libraries are read twice.
      */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     public static ClassLoader over(ClassLoader parent) {
         AkkaManifests known = latest.get();
         if (parent instanceof AkkaManifests) {

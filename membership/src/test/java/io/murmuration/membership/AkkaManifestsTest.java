@@ -7,6 +7,7 @@ import akka.util.ManifestInfo;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -30,7 +31,7 @@ class AkkaManifestsTest {
         public Enumeration<URL> getResources(String name) throws IOException {
             List<URL> found = new ArrayList<>(Collections.list(super.getResources(name)));
             if (name.equals(JarFile.MANIFEST_NAME)) {
-                found.add(new URL("jar", "", -1, "file:/signed.jar!/" + name, new URLStreamHandler() {
+                found.add(URL.of(URI.create("jar:file:/signed.jar!/" + name), new URLStreamHandler() {
                     @Override
                     protected URLConnection openConnection(URL url) throws IOException {
                         opened.incrementAndGet();

@@ -63,7 +63,7 @@ class JacksonModulesTest {
 
             assertThat(modules).hasSize(9).contains(OptionalScalaModule.class.getName());
             for (String module : modules) {
-                assertThat(Class.forName(module)).isNotNull();
+                assertThat(Class.forName(module).getName()).isEqualTo(module);
             }
         }
     }

@@ -31,7 +31,7 @@ final class CharterActor extends AbstractBehavior<CharterActor.Command> {
     /** Messages of the actor. */
     sealed interface Command {}
 
-    private sealed interface Wish extends Command {}
+    sealed interface Wish extends Command {}
 
     /** Sets the topic; if empty, shows it. */
     record Topic(String nick, String topic) implements Wish {}

@@ -78,7 +78,7 @@ final class Names {
                 found.add(member);
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     /** Returns "a", "a and b" or "a, b and c". */

@@ -12,16 +12,7 @@ final class TerminalCheck {
     static boolean isInteractive() {
         return !"dumb".equals(System.getenv("TERM"))
                 && Optional.ofNullable(System.console())
-                        .filter(TerminalCheck::isTerminal)
+                        .filter(Console::isTerminal)
                         .isPresent();
-    }
-
-    private static boolean isTerminal(Console console) {
-        try {
-            // Java 22 and later may have a console without a terminal, and have this method.
-            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException olderJava) {
-            return true;
-        }
     }
 }

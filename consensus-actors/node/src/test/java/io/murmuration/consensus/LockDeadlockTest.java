@@ -138,7 +138,7 @@ class LockDeadlockTest {
 
     @Test
     void aThreadThatWaitsForItselfAsAnotherOwnerIsToldSo() throws InterruptedException {
-        String thread = "alpha (thread " + Thread.currentThread().getId() + ")";
+        String thread = "alpha (thread " + Thread.currentThread().threadId() + ")";
         Held read = alpha.locks().readWrite("self").read().acquire(LONG);
 
         assertThat(lateInCircle(() -> alpha.locks().readWrite("self").write().acquire(BRIEF)))

@@ -40,6 +40,7 @@ class WriteCostTest {
     }
 
     @Test
+    @SuppressWarnings("InlineFormatString") // It is too long for its call.
     void aWriteOf256BytesAllocatesAtMost6KiBInThreeNodesAndTheirClient() throws InterruptedException {
         for (String name : List.of("a", "b", "c")) {
             String settings =

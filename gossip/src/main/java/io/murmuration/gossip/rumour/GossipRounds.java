@@ -93,6 +93,7 @@ public final class GossipRounds<P, S, U> {
     }
 
     /** Returns updates to piggyback on another message. */
+    @SuppressWarnings("MixedMutabilityReturnType") // Callers only read it, and a copy would cost time.
     public List<U> take(long nowNanos) {
         if (queue.isEmpty()) {
             return List.of();
@@ -143,6 +144,7 @@ public final class GossipRounds<P, S, U> {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private static <P> boolean contains(List<P> chosen, P peer) {
         for (P each : chosen) {
             if (each == peer) {

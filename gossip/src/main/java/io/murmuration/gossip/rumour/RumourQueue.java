@@ -83,6 +83,7 @@ public final class RumourQueue<S, R> {
      *     #transmitLimit(int, int)}
      * @return the updates, most urgent first
      */
+    @SuppressWarnings("MixedMutabilityReturnType") // Callers only read it, and a copy would cost time.
     public List<R> take(int budgetBytes, int transmitLimit) {
         check(transmitLimit > 0, "transmitLimit must be above zero", transmitLimit);
         if (byUrgency.isEmpty() || budgetBytes <= 0) {

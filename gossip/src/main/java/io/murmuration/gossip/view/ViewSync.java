@@ -227,6 +227,7 @@ public final class ViewSync<P extends ViewSync.Peer, U> {
     }
 
     /** Processes a page, and answers the last one with this node's updates. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     public void onPage(P from, Page<U> page, long nowNanos) {
         if (!page.answer()) {
             owner.acknowledge(from, page.session(), page.number(), false);

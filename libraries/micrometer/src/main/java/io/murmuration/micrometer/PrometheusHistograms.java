@@ -56,6 +56,7 @@ final class PrometheusHistograms implements Export, MultiCollector {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     public void update(List<Metric> metrics) {
         meters.update(metrics);
         NamingConvention convention = registry.config().namingConvention();

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class HaproxyTest {
 
+    @SuppressWarnings("InlineFormatString") // It is too long for its call.
     private static final String SETTINGS = """
             murmuration {
               membership { bind.port = 0, profile = fast, name = alpha }
@@ -154,6 +155,7 @@ class HaproxyTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void anInstanceThatEndsWithItsNodeIsLeftOutIfAnotherNodeAnswers() throws Exception {
         ActorSystem<Void> stays = node(0, "");
         Membership members = Membership.get(stays);

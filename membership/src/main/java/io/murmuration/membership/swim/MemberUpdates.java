@@ -18,7 +18,7 @@ final class MemberUpdates implements GossipRounds.Owner<Entry, Rumour> {
     /** Space for the header, the digest and other fields in a packet that also carries updates. */
     static final int OVERHEAD_BYTES = 240;
 
-    private record Subject(String owner, long number) {}
+    record Subject(String owner, long number) {}
 
     private final Node node;
     private final MemberTable table;

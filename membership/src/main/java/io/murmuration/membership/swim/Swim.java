@@ -493,7 +493,7 @@ public final class Swim {
         for (Entry observer : table.rings().observersOf(subject)) {
             names.add(observer.name());
         }
-        return names;
+        return List.copyOf(names);
     }
 
     /** Returns the suspicion level φ of {@code name}, if this node observes it. */

@@ -69,7 +69,7 @@ class LatticeTest {
         Tags two = new Tags(Map.of("a", "1", "b", "2"));
 
         assertThat(one.toString()).isEqualTo(two.toString());
-        assertThat(one.compareTo(two)).isNotZero().isEqualTo(-two.compareTo(one));
+        assertThat(Integer.signum(one.compareTo(two))).isNotZero().isEqualTo(-Integer.signum(two.compareTo(one)));
         assertThat(one.compareTo(new Tags(one.values()))).isZero();
         assertThat(Tags.none().compareTo(two)).isNegative();
     }

@@ -77,9 +77,9 @@ class PacketCodecFuzzTest {
     }
 
     private Decoded survives(byte[] bytes) {
-        long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+        long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
         Decoded decoded = codec.decode(ByteBuffer.wrap(bytes));
-        long allocated = threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before;
+        long allocated = threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before;
 
         assertThat(allocated).isLessThan(MAX_ALLOCATED_BYTES);
         if (decoded instanceof Decoded.Read taken && PacketCodec.sizeOf(taken.packet()) <= PacketCodec.MAX_BYTES) {

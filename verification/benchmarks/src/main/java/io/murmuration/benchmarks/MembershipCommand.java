@@ -108,7 +108,7 @@ final class MembershipCommand implements Callable<Integer> {
         List<Contender> contenders =
                 new ArrayList<>(List.of(Contender.OURS, Contender.MEMBERS_ONLY, Contender.WITH_CRASH_PORT));
         Contender.PEERS.stream().filter(peer -> named.contains(peer.label())).forEach(contenders::add);
-        return contenders;
+        return List.copyOf(contenders);
     }
 
     private ParameterException refusal(String why) {

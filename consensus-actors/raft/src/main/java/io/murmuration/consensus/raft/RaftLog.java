@@ -285,6 +285,7 @@ final class RaftLog {
     }
 
     /** Returns entries as {@link LogStore#entries} does, whether they are stored or not. */
+    @SuppressWarnings("MixedMutabilityReturnType") // Callers only read it, and a copy would cost time.
     List<Entry> slice(long from, long to, long maxBytes) {
         if (from >= to || from < firstIndex()) {
             return List.of();

@@ -38,6 +38,7 @@ final class TakeOver {
     }
 
     /** See {@link Raft#configurationsAhead}. */
+    @SuppressWarnings("MixedMutabilityReturnType") // Callers only read it, and a copy would cost time.
     List<Configuration> configurationsAhead(RaftLog log) {
         if (log.unstable().snapshot() != null || log.committed() - log.applied() > MAX_UNAPPLIED) {
             return List.of();

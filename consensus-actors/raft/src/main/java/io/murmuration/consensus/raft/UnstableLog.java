@@ -170,6 +170,7 @@ final class UnstableLog {
         count = 0;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private void reserve(int more) {
         if (start + count + more <= entries.length) {
             return;

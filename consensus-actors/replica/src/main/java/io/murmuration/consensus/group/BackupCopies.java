@@ -71,6 +71,7 @@ final class BackupCopies {
     }
 
     /** Adds a reader to the copy of the present state. Returns null unless that fails. */
+    @SuppressWarnings("ReferenceEquality") // UNWATCHED is a marker.
     private @Nullable Refusal begin() {
         GroupState state = context.state;
         if (state.machine().footprint() != HeapEstimate.UNWATCHED) {

@@ -84,6 +84,7 @@ final class WriteAdmission {
     }
 
     /** Finds the smallest heap, or the disk that holds less than that. */
+    @SuppressWarnings("ReferenceEquality") // UNWATCHED is a marker.
     private void look() {
         Configuration now = context.raft().configuration();
         heldBytes = Long.MAX_VALUE;

@@ -204,6 +204,7 @@ public final class RealDisk implements Disk {
     }
 
     /** Another thread may delete or replace the file meanwhile, but forgets its key first. */
+    @SuppressWarnings("ReferenceEquality") // ANY_KEY is a marker.
     private boolean isGone(String name) {
         Object known = used.get(name);
         try {

@@ -88,6 +88,7 @@ final class SessionSnapshot {
             return size == 0 ? null : Arrays.copyOf(chunk, size);
         }
 
+        @SuppressWarnings("ReferenceEquality") // DONE is a marker.
         private byte[] encode(Session session) {
             SessionOwner owner = withOwners ? session.owner : null;
             long bytes = 29 + (owner == null ? 0 : SessionOwner.BYTES) + session.answerBytes();

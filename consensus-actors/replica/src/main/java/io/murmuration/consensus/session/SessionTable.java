@@ -309,6 +309,7 @@ public final class SessionTable implements SessionView {
      *
      * @throws IllegalStateException if the answer is not kept
      */
+    @SuppressWarnings("ReferenceEquality") // DONE is a marker.
     public byte[] answer(long id, long sequence) {
         Session session = sequenced(id);
         byte[] answer = session == null ? null : session.answer(sequence);
@@ -412,6 +413,7 @@ public final class SessionTable implements SessionView {
         ended.add(id);
     }
 
+    @SuppressWarnings("ReferenceEquality") // DONE is a marker.
     private Lookup lookUp(Session session, long sequence) {
         if (sequence < session.ackedBelow()) {
             return Lookup.FORGOTTEN;

@@ -389,6 +389,7 @@ final class Outgoing implements Connection.Owner {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private void connectable(SelectionKey key) {
         if (key != dialling) {
             return;

@@ -61,6 +61,7 @@ class WatchTest {
 
     /** The former leader may be silent: then nobody reports a lost connection. */
     @Test
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void aWatchForWhichSomebodyWaitsFollowsTheLeader() {
         rig.settleOn("a");
         rig.core.watchAtLeader(all.from(5), rig.now);

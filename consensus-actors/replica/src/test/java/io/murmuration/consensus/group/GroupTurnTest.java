@@ -18,6 +18,7 @@ class GroupTurnTest {
     private static final int READS = 20;
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void readsThatTakeLongAreAnsweredOneInATurn() {
         Cluster cluster = new Cluster(3);
         Node leader = cluster.leader();

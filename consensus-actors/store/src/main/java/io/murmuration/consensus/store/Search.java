@@ -100,7 +100,7 @@ final class Search {
         view.scan(query.range(), asOf, false, entry -> {
             if (select.filter().accepts(entry)) {
                 more |= first[0] != null;
-                if (first[0] == null || sign * Long.compare(entry.createRevision, first[0].createRevision) < 0) {
+                if (first[0] == null || sign * Long.signum(entry.createRevision - first[0].createRevision) < 0) {
                     first[0] = entry;
                 }
             }

@@ -121,7 +121,7 @@ sealed class Version implements Tree.Keyed {
 
     @Override
     public final int compareKey(Bytes other) {
-        return -other.compareTo(bytes, KEY, keyBytes());
+        return -Integer.signum(other.compareTo(bytes, KEY, keyBytes()));
     }
 
     /** Returns a copy of the value. */

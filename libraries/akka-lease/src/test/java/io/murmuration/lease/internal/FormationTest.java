@@ -59,6 +59,7 @@ class FormationTest {
             formation.start();
         }
 
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         boolean answers() {
             return reachable && !downed && node.state() == Node.State.RUNNING && node.system() == system;
         }
@@ -133,6 +134,7 @@ class FormationTest {
                 .toList();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private void formOneCluster(ModelNode... all) {
         cluster.await(
                 "one cluster",

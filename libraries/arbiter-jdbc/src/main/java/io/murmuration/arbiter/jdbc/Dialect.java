@@ -154,6 +154,7 @@ enum Dialect {
     }
 
     /** Returns a setting or figure of semi-synchronous replication; empty if there is none. */
+    @SuppressWarnings("InlineFormatString") // It is too long for its call.
     private static String semiSync(Connection connection, String list, String name) throws SQLException {
         String sql =
                 "SHOW GLOBAL %1$s WHERE Variable_name IN ('rpl_semi_sync_master_%2$s', 'rpl_semi_sync_source_%2$s')";

@@ -95,6 +95,7 @@ class DatabaseTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void aLoginGetsTheConnectionForWhichAnEarlierOneHasQueuedAndTheCloseEndsTheOtherRequest() throws Exception {
         CountDownLatch asked = new CountDownLatch(2);
         CountDownLatch ended = new CountDownLatch(1);

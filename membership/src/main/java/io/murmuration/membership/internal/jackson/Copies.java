@@ -140,6 +140,7 @@ public final class Copies {
     private record Pair(Object original, Object copy) {
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         public boolean equals(@Nullable Object other) {
             return other instanceof Pair pair && pair.original == original && pair.copy == copy;
         }
@@ -326,6 +327,7 @@ public final class Copies {
         return isConstant(value, shapeOf(value.getClass()));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private static boolean isConstant(Object value, Shape shape) {
         for (AnnotatedField each : shape.constants()) {
             if (each.getValue(null) == value) {

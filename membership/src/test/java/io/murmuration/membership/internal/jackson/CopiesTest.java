@@ -369,6 +369,7 @@ class CopiesTest {
         int age;
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         public boolean equals(Object other) {
             return other instanceof Child child && child.parent == parent;
         }

@@ -108,7 +108,7 @@ final class ConfigRollout implements Runnable {
     }
 
     /** A command with a target. */
-    private abstract static class Targeting extends NodeCommandOptions {
+    abstract static class Targeting extends NodeCommandOptions {
 
         @ArgGroup(multiplicity = "1")
         private Choice choice = new Choice();

@@ -109,6 +109,7 @@ final class KvText {
                 status.path("live_bytes").asLong(), quota - reserve, reserve);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency.
     private static String format(String pattern, Object... figures) {
         return String.format(Locale.ROOT, pattern, figures);
     }

@@ -84,6 +84,7 @@ final class LogText {
         return fields;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency.
     private static String format(String pattern, Object... figures) {
         return String.format(Locale.ROOT, pattern, figures);
     }

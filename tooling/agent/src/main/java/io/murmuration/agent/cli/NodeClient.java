@@ -97,7 +97,7 @@ final class NodeClient {
         access.trust()
                 .authorities()
                 .forEach(authority -> KeyText.write(authority).lines().forEach(lines::add));
-        return lines;
+        return List.copyOf(lines);
     }
 
     /** Lets a program that is started with this environment reach the same node. */

@@ -26,6 +26,7 @@ import picocli.CommandLine;
 @Tag("real-time")
 class StoppedStartTest {
 
+    @SuppressWarnings("InlineFormatString") // It is too long for its call.
     private static final String SETTINGS = """
             akka {
               actor.typed.extensions = ["%s"]

@@ -111,6 +111,7 @@ final class Timeline<I, O> {
                 : text.substring(0, most / 2 - 2) + "..." + text.substring(text.length() - most / 2 + 1);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency.
     private static void line(StringBuilder text, String format, Object... values) {
         text.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

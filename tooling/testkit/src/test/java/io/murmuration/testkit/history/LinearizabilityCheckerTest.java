@@ -262,7 +262,7 @@ class LinearizabilityCheckerTest {
                 inProgress.add(drawn.invoke("c", "k", input(random), now++));
                 continue;
             }
-            int id = inProgress.remove(random.nextInt(inProgress.size()));
+            int id = inProgress.remove(/* index */ random.nextInt(inProgress.size()));
             if (random.nextInt(5) == 0) {
                 drawn.unknown(id);
             } else {

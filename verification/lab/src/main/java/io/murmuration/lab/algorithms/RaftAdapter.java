@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
  * 20 ticks, pre-vote and check-quorum. It gets no hints from membership, which make the product's
  * failover faster. Raft counts ids and indexes from 1, nodes and slots from 0.
  */
+@SuppressWarnings("this-escape") // The first Raft needs only the fields of a Replica.
 public class RaftAdapter extends Replica {
 
     public record Wrapped(RaftMessage raft) implements Message {

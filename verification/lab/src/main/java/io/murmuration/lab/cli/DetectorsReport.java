@@ -136,6 +136,7 @@ record DetectorsReport(int minutes, long seed, List<Row> rows, List<Idle> idle) 
         return Double.isFinite(seconds) ? Math.round(1_000 * seconds) : -1;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency.
     private static String format(String pattern, Object... values) {
         return String.format(Locale.ROOT, pattern, values);
     }

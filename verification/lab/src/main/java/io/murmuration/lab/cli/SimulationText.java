@@ -93,6 +93,7 @@ final class SimulationText {
         return text.replaceAll("\\.?0+$", "");
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a dependency.
     private static String format(String pattern, Object... figures) {
         return String.format(Locale.ROOT, pattern, figures);
     }

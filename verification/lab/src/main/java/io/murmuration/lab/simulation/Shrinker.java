@@ -74,6 +74,7 @@ public final class Shrinker<K extends Enum<K> & Fault.Kind> {
         return smaller;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private boolean accept(@Nullable Plan<K> candidate) {
         if (candidate == null || triesLeft == 0) {
             return false;

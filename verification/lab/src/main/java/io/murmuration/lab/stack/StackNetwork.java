@@ -96,6 +96,7 @@ final class StackNetwork extends FaultyNetwork {
     }
 
     /** Sends a node's response over the connection of the request. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void answer(SimulatedProcess node, long number, Packet packet) {
         Connection by = connections.get(number);
         if (by == null || by.node != node || isBroken(by, node, by.client)) {
@@ -118,6 +119,7 @@ final class StackNetwork extends FaultyNetwork {
         to.arrives(connection, bytes.decode(frame));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private @Nullable Connection connectionOf(SimulatedProcess client, SimulatedProcess node) {
         for (Connection each : connections.values()) {
             if (each.client == client && each.node == node && each.clientLife == client.life()) {
@@ -131,6 +133,7 @@ final class StackNetwork extends FaultyNetwork {
      * Closes the connections of a process that has ended. The other side notices it at once, or
      * late.
      */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void ended(SimulatedProcess simulatedProcess, boolean atOnce) {
         for (Connection each : List.copyOf(connections.values())) {
             if (each.open && (each.client == simulatedProcess || each.node == simulatedProcess)) {

@@ -118,7 +118,7 @@ class ConsumersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"plain", "newer-jackson", "agent"})
+    @ValueSource(strings = {"plain", "own-jackson", "agent"})
     void anApplicationStartsANodeAndUsesIt(String application) throws Exception {
         assertOk(java("-cp", classPath(application), "com.example.Main"));
     }

@@ -39,7 +39,7 @@ class OrphansTest {
         Files.createFile(library.resolve("murmuration.jar"));
         Files.createFile(library.resolve("classes-17.jsa"));
         Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
-        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         Files.writeString(java, NODE);
         assertThat(java.toFile().setExecutable(true)).isTrue();
     }

@@ -37,7 +37,7 @@ class PekkoTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String REASON = "actors on Akka and on Pekko cannot exchange messages";
 
-    private enum Kind {
+    enum Kind {
         AKKA(TOP, System.getProperty("java.class.path")),
         PEKKO(COPY, PROGRAM.resolve("murmuration.jar").toString());
 

@@ -23,8 +23,7 @@ public final class Programs {
     }
 
     /**
-     * Runs a program, and returns what it printed. It gets the Java that runs this build: another
-     * one, on which tests may run, need not trust the certificate of the Maven repository.
+     * Runs a program, and returns what it printed. It gets the Java that runs this test.
      *
      * @param problem begins the message of the exception if it fails or takes too long
      */
@@ -36,7 +35,7 @@ public final class Programs {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         Map<String, String> environment = builder.environment();
-        environment.put("JAVA_HOME", System.getProperty("murmuration.build.java", System.getProperty("java.home")));
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
         // Maven sets these variables for the project that runs this test.
         environment.keySet().removeAll(List.of("MAVEN_PROJECTBASEDIR", "MAVEN_BASEDIR", "MAVEN_CMD_LINE_ARGS"));
         Process process = builder.start();

@@ -33,7 +33,7 @@ class LauncherTest {
         Files.writeString(app.resolveSibling("stamp"), "");
         Files.copy(Path.of(System.getProperty("murmuration.root", "../.."), "murmuration"), top.resolve("murmuration"));
         java = Files.createDirectories(top.resolve("jdk/bin")).resolve("java");
-        Files.writeString(top.resolve("jdk/release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(top.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         Files.writeString(java, "#!/bin/sh\necho \"$LC_ALL, before '$MURMURATION_LC_ALL'\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
         installed("UTF-8");

@@ -61,7 +61,7 @@ final class MemoryCompiler {
         }
         Map<String, byte[]> classes = new TreeMap<>();
         written.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
-        return classes;
+        return Map.copyOf(classes);
     }
 
     private static final class Source extends SimpleJavaFileObject {

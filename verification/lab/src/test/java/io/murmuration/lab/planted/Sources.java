@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 /** The source of the stack and of its simulators, and what an edit makes of it. */
 final class Sources {
 
-    /** Where bugs can be planted, by package. */
     /** A bug names its class relative to the first of these packages that has it. */
     private static final List<String> PACKAGES = List.of(
             "io.murmuration.consensus.raft",

@@ -151,7 +151,7 @@ public final class FolderArbiter implements Arbiter {
 
     private Optional<String> replace(Path home, String expected, byte[] bytes) throws IOException {
         if (!VERSION.matcher(expected).matches() || Files.notExists(home.resolve(HEAD + expected))) {
-            // Java 25 also says that of a path below a file.
+            // Java also says that of a path below a file.
             if (Files.isRegularFile(folder)) {
                 throw new NotDirectoryException(folder.toString());
             }

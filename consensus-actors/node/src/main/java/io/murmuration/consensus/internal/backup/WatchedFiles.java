@@ -46,7 +46,7 @@ public final class WatchedFiles {
                 return 0;
             }
 
-            /** A file would wait here for its read. */
+            // A file would wait here for its read.
             @Override
             public void close() throws IOException {
                 if (givenUp.isDone()) {

@@ -416,7 +416,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         }
         List<Group> all = new ArrayList<>(groups.values());
         all.addAll(byNumber.values());
-        return all;
+        return List.copyOf(all);
     }
 
     private Behavior<Command> onEndpoints(Endpoints changed) {
@@ -669,6 +669,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             opened(answer, handle, open.answer());
         }
 
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         private void opened(CompletableFuture<Response> answer, Session handle, CompletableFuture<Session> caller) {
             CompletableFuture<Response> told = answer.whenComplete((done, failure) -> {
                 if (failure != null) {

@@ -54,7 +54,7 @@ public final class LockOwner {
     /** Returns the current flow: that of this thread, if no other was set. */
     public static Flow flow() {
         Flow flow = FLOW.get();
-        return flow == null ? new Flow(Thread.currentThread().getId(), LockedThread.origin()) : flow;
+        return flow == null ? new Flow(Thread.currentThread().threadId(), LockedThread.origin()) : flow;
     }
 
     /** Runs {@code work} as a part of the flow with this id, and returns its result. */

@@ -31,7 +31,7 @@ public final class LockedThread extends Thread {
      */
     static long origin() {
         Thread current = Thread.currentThread();
-        return current instanceof LockedThread inner ? inner.origin : current.getId();
+        return current instanceof LockedThread inner ? inner.origin : current.threadId();
     }
 
     /** Returns the lock of this name under which the current thread runs; null if there is none. */

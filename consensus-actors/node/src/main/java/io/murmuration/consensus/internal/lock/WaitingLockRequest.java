@@ -47,6 +47,7 @@ public abstract class WaitingLockRequest implements LockAcquisition.Effects {
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private @Nullable WatchHandle watch;
 
+    @SuppressWarnings("this-escape") // The acquisition calls nothing before it is started.
     public WaitingLockRequest(GroupClient groupClient, Acquire request) {
         this.groupClient = groupClient;
         this.request = request;

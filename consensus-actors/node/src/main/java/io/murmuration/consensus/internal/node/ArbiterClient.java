@@ -254,10 +254,10 @@ final class ArbiterClient implements ArbiterCalls {
     BackupPlace backups(Consumer<StoredBackup> saved) {
         return new BackupPlace() {
 
-            /** The last one in a crash loop. The next replaces it, so that older ones stay. */
+            // The last one in a crash loop. The next replaces it, so that older ones stay.
             private @Nullable Saved extra;
 
-            /** The groups that it misses. It stays if the next one misses another. */
+            // The groups that it misses. It stays if the next one misses another.
             private List<String> missing = List.of();
 
             @Override

@@ -373,7 +373,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return next;
     }
 
-    @SuppressWarnings("unchecked") // only the region sends deliveries
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Only the region sends deliveries, and STOP is a marker.
     private Behavior<Object> receive(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         AkkaStash.guardOwnStash(context.asScala(), run.leadership);
         if (message instanceof Delivery<?> delivery) {
@@ -417,6 +417,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
      * Handles a message. Short ones that leave the behavior as it is follow each other without the
      * mailbox, which would pass the actor to another thread after every few.
      */
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     private Behavior<Object> handle(
             TypedActorContext<Object> context, Delivery<EntityMessage> first, ReceiveTarget<Object> target) {
         long begunNanos = run.region.nowNanos();

@@ -559,6 +559,7 @@ final class LocalRegion<M> {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         public void deliver(ActorRef<Object> actor, Delivery<EntityMessage> message) {
             if (actor == takesNext) {
                 nextMessage = message;

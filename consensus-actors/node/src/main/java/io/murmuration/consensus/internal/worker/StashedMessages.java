@@ -233,6 +233,7 @@ final class StashedMessages {
      *
      * @return gets the resulting behavior
      */
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     Consumer<Behavior<?>> takes(Object element, Behavior<?> before) {
         boolean waits = AkkaStash.wouldTake(before);
         Map<Object, List<@Nullable Object>> marks = AkkaStash.restartsOf(before);

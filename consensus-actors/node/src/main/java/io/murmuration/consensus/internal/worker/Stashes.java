@@ -65,7 +65,7 @@ final class Stashes {
             } catch (LinkageError absent) {
                 // A library has a field whose class is optional.
             }
-            return ways;
+            return List.copyOf(ways);
         }
     };
 
@@ -97,6 +97,7 @@ final class Stashes {
     }
 
     /** Adds those of a later behavior. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void follow(Behavior<?> behavior) {
         StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
         if (ofEffects != null) {

@@ -62,6 +62,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         return note(target.apply(context, signal));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     private Behavior<Object> note(Behavior<Object> next) {
         current = next == Behaviors.same() || Behavior.isUnhandled(next) ? current : next;
         return next;

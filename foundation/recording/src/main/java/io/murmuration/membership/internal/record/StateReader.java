@@ -51,6 +51,7 @@ public final class StateReader {
      *
      * @throws BadRecordException if it is damaged, or was written by another release
      */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     public static void restore(Object root, StateScope scope, RecordInput in) {
         if (new StateReader(scope, in).value(root) != root) {
             throw new BadRecordException("the state is that of another core");
@@ -266,6 +267,7 @@ public final class StateReader {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     private void field(Field field, Object of) throws IllegalAccessException {
         if (field.getType().isPrimitive()) {
             field.set(of, primitive(field.getType()));

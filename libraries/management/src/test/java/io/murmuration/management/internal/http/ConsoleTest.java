@@ -451,7 +451,6 @@ class ConsoleTest extends InBrowser {
         browser.findElement(By.tagName("textarea")).sendKeys(Keys.END, text);
     }
 
-    /** Presses a button for a change, and agrees. */
     /** A click goes to a place, from which a new value above the editor may move the button. */
     private static void press(String text) {
         WebElement button = browser.findElement(By.xpath("//button[.='" + text + "']"));

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real-time")
 class ConsensusObserverTest {
 
+    @SuppressWarnings("InlineFormatString") // It is too long for its call.
     private static final String SETTINGS = """
             murmuration.membership { name = alpha, bind.port = 0, profile = fast }
             murmuration.consensus {

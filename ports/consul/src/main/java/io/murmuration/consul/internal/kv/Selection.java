@@ -36,6 +36,6 @@ record Selection(Bytes root, Bytes key, boolean isPrefix) {
             }
         }
         ranges.add(new KeyRange(from, KeyRange.prefix(root.concat(key)).to()));
-        return ranges;
+        return List.copyOf(ranges);
     }
 }

@@ -51,6 +51,7 @@ public final class LookUps {
     private final Function<Request, CompletionStage<Answer>> routes;
 
     /** Each makes a query that waits answer. */
+    @SuppressWarnings("UndefinedEquals") // Each future equals only itself.
     private final Set<CompletableFuture<Void>> waiting = new LinkedHashSet<>();
 
     /** Whether the view has the instances of this node. */

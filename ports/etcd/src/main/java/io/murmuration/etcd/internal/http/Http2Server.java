@@ -209,6 +209,7 @@ final class Http2Server extends Http2ConnectionHandler {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // Only the same object counts.
         public void readFrame(ChannelHandlerContext reading, ByteBuf input, Http2FrameListener listener)
                 throws Http2Exception {
             if (!(lenient instanceof Lenient known) || known.inner != listener) {

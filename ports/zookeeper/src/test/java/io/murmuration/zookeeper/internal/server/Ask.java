@@ -106,7 +106,7 @@ record Ask(int type, String path, List<ZnodeOp> ops) {
                 results.add(NaiveTree.describe(op, creates ? in.text() : "", creates ? Stat.read(in) : null));
             }
         }
-        return results;
+        return List.copyOf(results);
     }
 
     /** Returns what the answer to this read must say. */

@@ -7,11 +7,11 @@
     <artifactId>consumers</artifactId>
     <version>1.0</version>
   </parent>
-  <artifactId>newer-jackson</artifactId>
+  <artifactId>own-jackson</artifactId>
   <description>The application has a version of Jackson of its own.</description>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-actors</artifactId><version>${murmuration.version}</version></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${newer-jackson.version}</version></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${own-jackson.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version></dependency>
   </dependencies>
 </project>
