@@ -526,7 +526,7 @@
             <configuration>
               <skip>${checks.no.classes}</skip>
               <rules>
-                <enforceBytecodeVersion>
+                <enforceBytecodeVersion implementation="org.apache.maven.enforcer.rules.dependency.EnforceBytecodeVersion">
                   <maxJdkVersion>25</maxJdkVersion>
                 </enforceBytecodeVersion>
                 <banDuplicateClasses><findAllDuplicates>true</findAllDuplicates></banDuplicateClasses>

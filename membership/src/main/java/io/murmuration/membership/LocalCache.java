@@ -241,7 +241,7 @@ public final class LocalCache<K, V> implements AutoCloseable {
             load = new Load<>(cache.begin(now), new CompletableFuture<>(), Thread.currentThread());
             loads.put(key, load);
         }
-        var unused = CompletableFuture.completedFuture(key)
+        var _ = CompletableFuture.completedFuture(key)
                 .thenCompose(missing -> loader.apply(missing).thenApply(value -> loaded(key, value, load)))
                 .whenComplete((value, failure) -> end(key, load, value, failure));
         return load.value();

@@ -37,36 +37,40 @@ final class MembershipLog {
     }
 
     void event(MembershipEvent event) {
-        if (event instanceof MembershipEvent.MemberUp up) {
-            log.info(
-                    "member up: member={} address={} tags={}",
-                    up.member().id(),
-                    up.member().address(),
-                    up.member().tags());
-        } else if (event instanceof MembershipEvent.MemberSuspected suspected) {
-            Evidence why = suspected.evidence();
-            log.info(
-                    "member suspected: member={} by={} silence={} phi={}",
-                    suspected.member().id(),
-                    why.observers(),
-                    why.silence(),
-                    rounded(why.phi()));
-        } else if (event instanceof MembershipEvent.MemberFailed failed) {
-            Evidence why = failed.evidence();
-            log.warn(
-                    "member failed: member={} by={} silence={} phi={} quorum={}{}",
-                    failed.member().id(),
-                    why.observers(),
-                    why.silence(),
-                    rounded(why.phi()),
-                    why.quorum(),
-                    why.refused() ? " port=refuses" : "");
-        } else if (event instanceof MembershipEvent.MemberRestarted restarted) {
-            log.info("member restarted: member={} former={}", restarted.member().id(), restarted.former());
-        } else if (event instanceof MembershipEvent.MemberChanged changed) {
-            logChange(changed);
-        } else {
-            logView(event);
+        switch (event) {
+            case MembershipEvent.MemberUp up ->
+                log.info(
+                        "member up: member={} address={} tags={}",
+                        up.member().id(),
+                        up.member().address(),
+                        up.member().tags());
+            case MembershipEvent.MemberSuspected suspected -> {
+                Evidence why = suspected.evidence();
+                log.info(
+                        "member suspected: member={} by={} silence={} phi={}",
+                        suspected.member().id(),
+                        why.observers(),
+                        why.silence(),
+                        rounded(why.phi()));
+            }
+            case MembershipEvent.MemberFailed failed -> {
+                Evidence why = failed.evidence();
+                log.warn(
+                        "member failed: member={} by={} silence={} phi={} quorum={}{}",
+                        failed.member().id(),
+                        why.observers(),
+                        why.silence(),
+                        rounded(why.phi()),
+                        why.quorum(),
+                        why.refused() ? " port=refuses" : "");
+            }
+            case MembershipEvent.MemberRestarted restarted ->
+                log.info(
+                        "member restarted: member={} former={}",
+                        restarted.member().id(),
+                        restarted.former());
+            case MembershipEvent.MemberChanged changed -> logChange(changed);
+            default -> logView(event);
         }
     }
 

@@ -65,7 +65,7 @@ final class ClassPreloader {
     private static void load(String name) {
         try {
             // To list the fields, the JVM verifies the class.
-            var unused = Class.forName(name, false, ClassPreloader.class.getClassLoader())
+            var _ = Class.forName(name, false, ClassPreloader.class.getClassLoader())
                     .getFields();
         } catch (ClassNotFoundException | LinkageError absent) {
             // Another version of a library may lack it. The start reports a class that it needs.

@@ -164,7 +164,7 @@ class OutlivingActorsTest {
     private static Thread keeper() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals(KEEPER))
-                .max(Comparator.comparingLong(Thread::getId))
+                .max(Comparator.comparingLong(Thread::threadId))
                 .orElseThrow();
     }
 

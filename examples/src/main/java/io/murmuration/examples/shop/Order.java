@@ -36,21 +36,19 @@ record Order(Status status, int missing, List<String> reserved) {
     static final Order NONE = new Order(Status.UNKNOWN, 0, List.of());
 
     Effect handle(Shop shop, String id, Command command) {
-        if (command instanceof Place place) {
-            return status == Status.UNKNOWN ? place(shop, id, place.items()) : Effect.none();
-        } else if (command instanceof Reserved one) {
-            return reserved(shop, one.item());
-        } else if (command instanceof Cancel) {
-            return cancel(shop);
-        } else if (command instanceof Pay pay) {
-            // After this effect the reminder cannot come, even if it is due at this moment.
-            return status == Status.RESERVED
-                    ? Effect.save(new Order(Status.PAID, 0, reserved))
-                            .forget("expire")
-                            .thenReply(pay.replyTo(), Status.PAID)
-                    : Effect.none().thenReply(pay.replyTo(), status);
-        }
-        return Effect.none().thenReply(((Show) command).replyTo(), status);
+        return switch (command) {
+            case Place place -> status == Status.UNKNOWN ? place(shop, id, place.items()) : Effect.none();
+            case Reserved one -> reserved(shop, one.item());
+            case Cancel _ -> cancel(shop);
+            case Pay pay ->
+                // After this effect the reminder cannot come, even if it is due at this moment.
+                status == Status.RESERVED
+                        ? Effect.save(new Order(Status.PAID, 0, reserved))
+                                .forget("expire")
+                                .thenReply(pay.replyTo(), Status.PAID)
+                        : Effect.none().thenReply(pay.replyTo(), status);
+            case Show show -> Effect.none().thenReply(show.replyTo(), status);
+        };
     }
 
     private static Effect place(Shop shop, String id, List<String> items) {

@@ -88,7 +88,7 @@ final class Buckets {
         if (timeoutNanos > 0) {
             Runnable cancel = kv.timing()
                     .after(Duration.ofNanos(timeoutNanos), () -> call.future.completeExceptionally(timedOut()));
-            var unused = call.future.whenComplete((result, failure) -> cancel.run());
+            var _ = call.future.whenComplete((result, failure) -> cancel.run());
         }
         if (first) {
             new BucketWriter(this, key).next();

@@ -241,7 +241,7 @@ public final class Services implements Extension {
 
     private void awaitDefined() {
         ServingNode node = ServingNode.get(system);
-        var unused = CompletableFuture.allOf(defined.stream()
+        var _ = CompletableFuture.allOf(defined.stream()
                         .map(each -> each.registered().toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> node.restored(DEFINED));

@@ -150,38 +150,46 @@ class MessageCodec {
 
     private static boolean writeSuspicion(SwimMessage message, PacketWriter out) {
         int start;
-        if (message instanceof SwimMessage.PingReq request) {
-            start = begin(PING_REQ, out);
-            out.varint(request.seq());
-            ValueCodec.write(request.target(), out);
-            out.count(request.budgetMillis(), "budget");
-        } else if (message instanceof SwimMessage.IndirectAck ack) {
-            start = begin(INDIRECT_ACK, out);
-            out.varint(ack.seq());
-            ValueCodec.write(ack.target(), out);
-            out.count(ack.incarnation(), "incarnation");
-        } else if (message instanceof SwimMessage.Nack nack) {
-            start = begin(NACK, out);
-            out.varint(nack.seq());
-            ValueCodec.write(nack.target(), out);
-            out.count(nack.heardAgoMillis() + 1, "time since a member was heard");
-        } else if (message instanceof SwimMessage.Accuse accuse) {
-            start = begin(ACCUSE, out);
-            ValueCodec.write(accuse.subject(), out);
-            out.count(accuse.incarnation(), "incarnation");
-            out.count(accuse.silenceMillis(), "silence");
-            out.flag(accuse.lethal());
-        } else if (message instanceof SwimMessage.Heard heard) {
-            start = begin(HEARD, out);
-            ValueCodec.write(heard.subject(), out);
-            out.count(heard.incarnation(), "incarnation");
-            out.count(heard.agoMillis(), "time since a member was heard");
-        } else if (message instanceof SwimMessage.PortRefuses vote) {
-            start = begin(PORT_REFUSES, out);
-            ValueCodec.write(vote.subject(), out);
-            out.count(vote.incarnation(), "incarnation");
-        } else {
-            return false;
+        switch (message) {
+            case SwimMessage.PingReq request -> {
+                start = begin(PING_REQ, out);
+                out.varint(request.seq());
+                ValueCodec.write(request.target(), out);
+                out.count(request.budgetMillis(), "budget");
+            }
+            case SwimMessage.IndirectAck ack -> {
+                start = begin(INDIRECT_ACK, out);
+                out.varint(ack.seq());
+                ValueCodec.write(ack.target(), out);
+                out.count(ack.incarnation(), "incarnation");
+            }
+            case SwimMessage.Nack nack -> {
+                start = begin(NACK, out);
+                out.varint(nack.seq());
+                ValueCodec.write(nack.target(), out);
+                out.count(nack.heardAgoMillis() + 1, "time since a member was heard");
+            }
+            case SwimMessage.Accuse accuse -> {
+                start = begin(ACCUSE, out);
+                ValueCodec.write(accuse.subject(), out);
+                out.count(accuse.incarnation(), "incarnation");
+                out.count(accuse.silenceMillis(), "silence");
+                out.flag(accuse.lethal());
+            }
+            case SwimMessage.Heard heard -> {
+                start = begin(HEARD, out);
+                ValueCodec.write(heard.subject(), out);
+                out.count(heard.incarnation(), "incarnation");
+                out.count(heard.agoMillis(), "time since a member was heard");
+            }
+            case SwimMessage.PortRefuses vote -> {
+                start = begin(PORT_REFUSES, out);
+                ValueCodec.write(vote.subject(), out);
+                out.count(vote.incarnation(), "incarnation");
+            }
+            default -> {
+                return false;
+            }
         }
         out.end(start);
         return true;
@@ -189,37 +197,45 @@ class MessageCodec {
 
     private static boolean writeJoinOrLeave(SwimMessage message, PacketWriter out) {
         int start;
-        if (message instanceof SwimMessage.Join join) {
-            start = begin(JOIN, out);
-            RumourCodec.writeRecord(join.self(), out);
-            out.fixed8(join.cookie());
-            out.fixed8(join.digest());
-            pad(PacketCodec.MIN_JOIN_BYTES, out);
-            writeRequest(join.request(), out);
-        } else if (message instanceof SwimMessage.Cookie cookie) {
-            start = begin(COOKIE, out);
-            out.fixed8(cookie.cookie());
-            writeRequest(cookie.request(), out);
-        } else if (message instanceof SwimMessage.Welcome welcome) {
-            start = begin(WELCOME, out);
-            RumourCodec.writeRecord(welcome.self(), out);
-            out.fixed8(welcome.digest());
-            writeRequest(welcome.request(), out);
-        } else if (message instanceof SwimMessage.Refuse refuse) {
-            start = begin(REFUSE, out);
-            out.u1(refuse.reason().number());
-            out.fixed8(refuse.uid());
-            out.text(refuse.detail(), MAX_DETAIL_BYTES, "detail of a refusal");
-            writeRequest(refuse.request(), out);
-        } else if (message instanceof SwimMessage.Leave leave) {
-            start = begin(LEAVE, out);
-            out.varint(leave.seq());
-            RumourCodec.writeRecord(leave.self(), out);
-        } else if (message instanceof SwimMessage.LeaveAck ack) {
-            start = begin(LEAVE_ACK, out);
-            out.varint(ack.seq());
-        } else {
-            return false;
+        switch (message) {
+            case SwimMessage.Join join -> {
+                start = begin(JOIN, out);
+                RumourCodec.writeRecord(join.self(), out);
+                out.fixed8(join.cookie());
+                out.fixed8(join.digest());
+                pad(PacketCodec.MIN_JOIN_BYTES, out);
+                writeRequest(join.request(), out);
+            }
+            case SwimMessage.Cookie cookie -> {
+                start = begin(COOKIE, out);
+                out.fixed8(cookie.cookie());
+                writeRequest(cookie.request(), out);
+            }
+            case SwimMessage.Welcome welcome -> {
+                start = begin(WELCOME, out);
+                RumourCodec.writeRecord(welcome.self(), out);
+                out.fixed8(welcome.digest());
+                writeRequest(welcome.request(), out);
+            }
+            case SwimMessage.Refuse refuse -> {
+                start = begin(REFUSE, out);
+                out.u1(refuse.reason().number());
+                out.fixed8(refuse.uid());
+                out.text(refuse.detail(), MAX_DETAIL_BYTES, "detail of a refusal");
+                writeRequest(refuse.request(), out);
+            }
+            case SwimMessage.Leave leave -> {
+                start = begin(LEAVE, out);
+                out.varint(leave.seq());
+                RumourCodec.writeRecord(leave.self(), out);
+            }
+            case SwimMessage.LeaveAck ack -> {
+                start = begin(LEAVE_ACK, out);
+                out.varint(ack.seq());
+            }
+            default -> {
+                return false;
+            }
         }
         out.end(start);
         return true;
@@ -255,31 +271,34 @@ class MessageCodec {
 
     private static void writeSync(SwimMessage message, PacketWriter out) {
         int start;
-        if (message instanceof SwimMessage.SyncOffer offer) {
-            PacketWriter.check(
-                    offer.buckets().size() == BUCKETS,
-                    "number of buckets",
-                    offer.buckets().size());
-            start = begin(SYNC_OFFER, out);
-            out.varint(offer.session());
-            for (long bucket : offer.buckets()) {
-                out.fixed8(bucket);
+        switch (message) {
+            case SwimMessage.SyncOffer offer -> {
+                PacketWriter.check(
+                        offer.buckets().size() == BUCKETS,
+                        "number of buckets",
+                        offer.buckets().size());
+                start = begin(SYNC_OFFER, out);
+                out.varint(offer.session());
+                for (long bucket : offer.buckets()) {
+                    out.fixed8(bucket);
+                }
             }
-        } else if (message instanceof SwimMessage.SyncPage page) {
-            start = begin(SYNC_PAGE, out);
-            out.varint(page.session());
-            out.count(page.page(), "page");
-            out.flag(page.last());
-            out.flag(page.answer());
-            out.fixed8(page.mask());
-            RumourCodec.write(page.items(), out);
-        } else if (message instanceof SwimMessage.SyncAck ack) {
-            start = begin(SYNC_ACK, out);
-            out.varint(ack.session());
-            out.count(ack.page(), "page");
-            out.flag(ack.answer());
-        } else {
-            throw new IllegalStateException("no encoding for " + message);
+            case SwimMessage.SyncPage page -> {
+                start = begin(SYNC_PAGE, out);
+                out.varint(page.session());
+                out.count(page.page(), "page");
+                out.flag(page.last());
+                out.flag(page.answer());
+                out.fixed8(page.mask());
+                RumourCodec.write(page.items(), out);
+            }
+            case SwimMessage.SyncAck ack -> {
+                start = begin(SYNC_ACK, out);
+                out.varint(ack.session());
+                out.count(ack.page(), "page");
+                out.flag(ack.answer());
+            }
+            default -> throw new IllegalStateException("no encoding for " + message);
         }
         out.end(start);
     }

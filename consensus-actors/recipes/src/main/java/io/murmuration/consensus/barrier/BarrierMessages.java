@@ -26,24 +26,24 @@ public final class BarrierMessages {
         BarrierValidation.check(command);
         return StoreFormat.encode(COMMAND, out -> {
             out.key(Bytes.of(command.name()));
-            if (command instanceof BarrierCommand.Arrive arrive) {
-                out.u1(ARRIVE)
-                        .flag(arrive.isDouble())
-                        .i4(arrive.parties())
-                        .i8(arrive.session())
-                        .key(Bytes.of(arrive.node()));
-            } else if (command instanceof BarrierCommand.Leave leave) {
-                out.u1(LEAVE).i8(leave.session()).i8(leave.party());
-            } else if (command instanceof BarrierCommand.Count count) {
-                out.u1(COUNT)
-                        .i4(count.total())
-                        .i4(count.by())
-                        .i8(count.session())
-                        .i8(count.party());
-            } else if (command instanceof BarrierCommand.Promise promise) {
-                out.u1(PROMISE).i4(promise.total()).i8(promise.session()).key(Bytes.of(promise.node()));
-            } else {
-                out.u1(RESET);
+            switch (command) {
+                case BarrierCommand.Arrive arrive ->
+                    out.u1(ARRIVE)
+                            .flag(arrive.isDouble())
+                            .i4(arrive.parties())
+                            .i8(arrive.session())
+                            .key(Bytes.of(arrive.node()));
+                case BarrierCommand.Leave leave ->
+                    out.u1(LEAVE).i8(leave.session()).i8(leave.party());
+                case BarrierCommand.Count count ->
+                    out.u1(COUNT)
+                            .i4(count.total())
+                            .i4(count.by())
+                            .i8(count.session())
+                            .i8(count.party());
+                case BarrierCommand.Promise promise ->
+                    out.u1(PROMISE).i4(promise.total()).i8(promise.session()).key(Bytes.of(promise.node()));
+                case BarrierCommand.Reset _ -> out.u1(RESET);
             }
         });
     }

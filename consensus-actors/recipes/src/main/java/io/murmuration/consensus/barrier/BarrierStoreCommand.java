@@ -54,15 +54,12 @@ public record BarrierStoreCommand(BarrierCommand command, int sizeBytes, KeyStor
     }
 
     private BarrierCommand.Answer run() {
-        if (command instanceof BarrierCommand.Arrive arrive) {
-            return new BarrierTable(keys).arrive(arrive);
-        } else if (command instanceof BarrierCommand.Leave leave) {
-            return new BarrierTable(keys).leave(leave);
-        } else if (command instanceof BarrierCommand.Count count) {
-            return new LatchTable(keys).count(count);
-        } else if (command instanceof BarrierCommand.Promise promise) {
-            return new LatchTable(keys).promise(promise);
-        }
-        return new LatchTable(keys).reset((BarrierCommand.Reset) command);
+        return switch (command) {
+            case BarrierCommand.Arrive arrive -> new BarrierTable(keys).arrive(arrive);
+            case BarrierCommand.Leave leave -> new BarrierTable(keys).leave(leave);
+            case BarrierCommand.Count count -> new LatchTable(keys).count(count);
+            case BarrierCommand.Promise promise -> new LatchTable(keys).promise(promise);
+            case BarrierCommand.Reset reset -> new LatchTable(keys).reset(reset);
+        };
     }
 }

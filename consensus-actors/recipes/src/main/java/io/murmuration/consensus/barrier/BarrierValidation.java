@@ -30,22 +30,24 @@ public final class BarrierValidation {
      * @throws CoordinationException if it is invalid
      */
     public static void check(BarrierCommand command) {
-        if (command instanceof BarrierCommand.Arrive arrive) {
-            checkName(arrive.name(), "barrier");
-            between(arrive.parties(), 1, PARTIES, "a barrier cannot have " + arrive.parties() + " parties");
-            checkSize(arrive.node(), NODE_BYTES, "the node name");
-        } else if (command instanceof BarrierCommand.Leave leave) {
-            checkName(leave.name(), "barrier");
-        } else if (command instanceof BarrierCommand.Count count) {
-            checkName(count.name(), "latch");
-            checkTotal(count.total());
-            between(count.by(), 1, COUNT, "a latch cannot be counted down by " + count.by());
-        } else if (command instanceof BarrierCommand.Promise promise) {
-            checkName(promise.name(), "latch");
-            checkTotal(promise.total());
-            checkSize(promise.node(), NODE_BYTES, "the node name");
-        } else {
-            checkName(command.name(), "latch");
+        switch (command) {
+            case BarrierCommand.Arrive arrive -> {
+                checkName(arrive.name(), "barrier");
+                between(arrive.parties(), 1, PARTIES, "a barrier cannot have " + arrive.parties() + " parties");
+                checkSize(arrive.node(), NODE_BYTES, "the node name");
+            }
+            case BarrierCommand.Leave leave -> checkName(leave.name(), "barrier");
+            case BarrierCommand.Count count -> {
+                checkName(count.name(), "latch");
+                checkTotal(count.total());
+                between(count.by(), 1, COUNT, "a latch cannot be counted down by " + count.by());
+            }
+            case BarrierCommand.Promise promise -> {
+                checkName(promise.name(), "latch");
+                checkTotal(promise.total());
+                checkSize(promise.node(), NODE_BYTES, "the node name");
+            }
+            default -> checkName(command.name(), "latch");
         }
     }
 

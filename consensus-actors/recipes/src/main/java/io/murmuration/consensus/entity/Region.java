@@ -185,16 +185,12 @@ public final class Region<C, A> implements LinkReports.Links {
     }
 
     private void take(Peer<C> from, Item<C> item) {
-        if (item instanceof Item.Send<C> message) {
-            lives.arrive(from, message);
-        } else if (item instanceof Item.Settled<C> settled) {
-            outbox.settled(from, settled.number(), settled.loss());
-        } else if (item instanceof Item.Reply<C> reply) {
-            effects.replied(reply.asker(), reply.content());
-        } else if (item instanceof Item.Returned<C> returned) {
-            outbox.returned(from, returned.number());
-        } else {
-            from.isLeaving = true;
+        switch (item) {
+            case Item.Send<C> message -> lives.arrive(from, message);
+            case Item.Settled<C> settled -> outbox.settled(from, settled.number(), settled.loss());
+            case Item.Reply<C> reply -> effects.replied(reply.asker(), reply.content());
+            case Item.Returned<C> returned -> outbox.returned(from, returned.number());
+            default -> from.isLeaving = true;
         }
     }
 

@@ -31,14 +31,13 @@ public record QueueStoreCommand(QueueCommand command, QueueTable queues) impleme
     @Override
     public RequiredRights needs() {
         RequiredRights needs = new RequiredRights("use queue").write(KeyRange.prefix(QueueKey.queue(command.queue())));
-        if (command instanceof QueueCommand.Subscribe subscribe) {
-            return needs.session(subscribe.session());
-        } else if (command instanceof QueueCommand.Settle settle) {
-            return needs.session(settle.session());
-        } else if (command instanceof QueueCommand.Resize resize) {
-            return needs.session(resize.session());
-        }
-        return command instanceof QueueCommand.Unsubscribe gone ? needs.session(gone.session()) : needs;
+        return switch (command) {
+            case QueueCommand.Subscribe subscribe -> needs.session(subscribe.session());
+            case QueueCommand.Settle settle -> needs.session(settle.session());
+            case QueueCommand.Resize resize -> needs.session(resize.session());
+            case QueueCommand.Unsubscribe gone -> needs.session(gone.session());
+            default -> needs;
+        };
     }
 
     @Override

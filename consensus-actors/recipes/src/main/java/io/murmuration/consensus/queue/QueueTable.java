@@ -100,24 +100,21 @@ public final class QueueTable {
     /** Runs a command. */
     public Answer run(Applied at, QueueCommand command) {
         Bytes queue = QueueKey.queue(command.queue());
-        if (command instanceof QueueCommand.Put put) {
-            return put(at, queue, put);
-        } else if (command instanceof QueueCommand.Subscribe subscribe) {
-            return subscribe(at, queue, subscribe);
-        } else if (command instanceof QueueCommand.Settle settle) {
-            Consumer consumer = consumer(queue, settle.session(), settle.consumer());
-            List<QueuedItem> ready = new ArrayList<>();
-            List<Boolean> held = settle(at, queue, consumer, settle.settlements(), ready);
-            assign(queue, ready, at);
-            return new Answer(0, held);
-        } else if (command instanceof QueueCommand.Resize resize) {
-            return resize(at, queue, resize);
-        } else if (command instanceof QueueCommand.Unsubscribe unsubscribe) {
-            return unsubscribe(at, queue, unsubscribe);
-        }
-        return command instanceof QueueCommand.MoveDead dead
-                ? moveDead(at, queue, dead)
-                : move(at, queue, (QueueCommand.Move) command);
+        return switch (command) {
+            case QueueCommand.Put put -> put(at, queue, put);
+            case QueueCommand.Subscribe subscribe -> subscribe(at, queue, subscribe);
+            case QueueCommand.Settle settle -> {
+                Consumer consumer = consumer(queue, settle.session(), settle.consumer());
+                List<QueuedItem> ready = new ArrayList<>();
+                List<Boolean> held = settle(at, queue, consumer, settle.settlements(), ready);
+                assign(queue, ready, at);
+                yield new Answer(0, held);
+            }
+            case QueueCommand.Resize resize -> resize(at, queue, resize);
+            case QueueCommand.Unsubscribe unsubscribe -> unsubscribe(at, queue, unsubscribe);
+            case QueueCommand.MoveDead dead -> moveDead(at, queue, dead);
+            case QueueCommand.Move move -> move(at, queue, move);
+        };
     }
 
     private Answer put(Applied at, Bytes queue, QueueCommand.Put put) {

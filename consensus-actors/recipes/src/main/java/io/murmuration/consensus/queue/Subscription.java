@@ -188,23 +188,26 @@ public final class Subscription {
         if (over || done == null) {
             return;
         }
-        if (done instanceof QueueCommand.Subscribe) {
-            consumer = answer.number();
-            effects.watch(keys(), consumer);
-        } else if (done instanceof QueueCommand.Settle settle) {
-            finished(settle.settlements(), answer);
-        } else if (done instanceof QueueCommand.Resize resize) {
-            if (pace != null) {
-                pace.answered();
+        switch (done) {
+            case QueueCommand.Subscribe _ -> {
+                consumer = answer.number();
+                effects.watch(keys(), consumer);
             }
-            finished(resize.settlements(), answer);
-            if (draining && resize.prefetch() == 0) {
-                getsNoMore = true;
-                returnWaiting();
+            case QueueCommand.Settle settle -> finished(settle.settlements(), answer);
+            case QueueCommand.Resize resize -> {
+                if (pace != null) {
+                    pace.answered();
+                }
+                finished(resize.settlements(), answer);
+                if (draining && resize.prefetch() == 0) {
+                    getsNoMore = true;
+                    returnWaiting();
+                }
             }
-        } else {
-            end(null);
-            return;
+            default -> {
+                end(null);
+                return;
+            }
         }
         next();
     }

@@ -111,15 +111,14 @@ public final class ZnodeCodec {
     }
 
     private static void write(ImportStep step, Output out) {
-        if (step instanceof ImportStep.Put put) {
-            out.u1(STEP_PUT).i4(put.znodes().size());
-            put.znodes().forEach(copy -> write(copy, out));
-        } else if (step instanceof ImportStep.Finish finish) {
-            out.u1(STEP_FINISH).i8(finish.zxid());
-        } else if (step instanceof ImportStep.Begin) {
-            out.u1(STEP_BEGIN);
-        } else {
-            out.u1(step instanceof ImportStep.Abort ? STEP_ABORT : STEP_CHECK);
+        switch (step) {
+            case ImportStep.Put put -> {
+                out.u1(STEP_PUT).i4(put.znodes().size());
+                put.znodes().forEach(copy -> write(copy, out));
+            }
+            case ImportStep.Finish finish -> out.u1(STEP_FINISH).i8(finish.zxid());
+            case ImportStep.Begin _ -> out.u1(STEP_BEGIN);
+            default -> out.u1(step instanceof ImportStep.Abort ? STEP_ABORT : STEP_CHECK);
         }
     }
 

@@ -161,14 +161,11 @@ public final class ZnodeCommand implements StoreCommand {
 
     @Override
     public void apply(Applied at, Output answer) {
-        if (request instanceof ZnodeRequest.Write write) {
-            table.write(at, write);
-        } else if (request instanceof ZnodeRequest.Import each) {
-            answer.flag(table.imports().apply(each.connection(), each.step()));
-        } else if (request instanceof ZnodeRequest.Allow allow) {
-            table.allow(allow.timeoutMillis());
-        } else {
-            table.attach((ZnodeRequest.Attach) request);
+        switch (request) {
+            case ZnodeRequest.Write write -> table.write(at, write);
+            case ZnodeRequest.Import each -> answer.flag(table.imports().apply(each.connection(), each.step()));
+            case ZnodeRequest.Allow allow -> table.allow(allow.timeoutMillis());
+            case ZnodeRequest.Attach attach -> table.attach(attach);
         }
     }
 }

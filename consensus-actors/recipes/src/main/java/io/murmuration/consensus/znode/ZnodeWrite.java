@@ -42,29 +42,31 @@ final class ZnodeWrite {
 
     /** @throws ZnodeError.Thrown if it fails; the draft must then be dropped */
     Result apply(ZnodeOp op) {
-        if (op instanceof ZnodeOp.Create create) {
-            return create(create);
-        } else if (op instanceof ZnodeOp.Delete delete) {
-            return delete(delete);
-        } else if (op instanceof ZnodeOp.SetData set) {
-            Znode before = existing(set.path(), AccessList.WRITE);
-            int version = next(before.data().version(), set.version());
-            Znode after = before.with(new Znode.Data(draft.zxid(), millis, version, Znode.lengthOf(set.data())));
-            draft.setData(set.path(), after, set.data());
-            return new Result(set.path(), after);
-        } else if (op instanceof ZnodeOp.SetAcl set) {
-            Znode before = existing(set.path(), AccessList.ADMIN);
-            next(before.aversion(), set.version());
-            Znode after = before.with(set.acl());
-            draft.put(set.path(), after);
-            rights.remove(set.path());
-            return new Result(set.path(), after);
-        } else if (op instanceof ZnodeOp.Check check) {
-            Znode znode = existing(check.path(), AccessList.READ);
-            next(znode.data().version(), check.version());
-            return new Result(check.path(), znode);
-        }
-        throw ((ZnodeOp.Invalid) op).error().exception();
+        return switch (op) {
+            case ZnodeOp.Create create -> create(create);
+            case ZnodeOp.Delete delete -> delete(delete);
+            case ZnodeOp.SetData set -> {
+                Znode before = existing(set.path(), AccessList.WRITE);
+                int version = next(before.data().version(), set.version());
+                Znode after = before.with(new Znode.Data(draft.zxid(), millis, version, Znode.lengthOf(set.data())));
+                draft.setData(set.path(), after, set.data());
+                yield new Result(set.path(), after);
+            }
+            case ZnodeOp.SetAcl set -> {
+                Znode before = existing(set.path(), AccessList.ADMIN);
+                next(before.aversion(), set.version());
+                Znode after = before.with(set.acl());
+                draft.put(set.path(), after);
+                rights.remove(set.path());
+                yield new Result(set.path(), after);
+            }
+            case ZnodeOp.Check check -> {
+                Znode znode = existing(check.path(), AccessList.READ);
+                next(znode.data().version(), check.version());
+                yield new Result(check.path(), znode);
+            }
+            case ZnodeOp.Invalid invalid -> throw invalid.error().exception();
+        };
     }
 
     private Result create(ZnodeOp.Create create) {

@@ -44,18 +44,17 @@ final class SimulatedJob {
         JobCycle cycle = new JobCycle(job, state, history, since, now);
         while (now.isBefore(until)) {
             Step step = cycle.next(now);
-            if (step instanceof Step.Await wait) {
-                now = now.plus(wait.time());
-            } else if (step instanceof Step.Save save) {
-                store(save);
-            } else if (step instanceof Step.Run run) {
-                runs.add(run.tick());
-                if (failure != null) {
-                    store(cycle.failed(failure));
-                    return;
+            switch (step) {
+                case Step.Await wait -> now = now.plus(wait.time());
+                case Step.Save save -> store(save);
+                case Step.Run run -> {
+                    runs.add(run.tick());
+                    if (failure != null) {
+                        store(cycle.failed(failure));
+                        return;
+                    }
                 }
-            } else {
-                cycle = new JobCycle(job, state, history, since, now);
+                default -> cycle = new JobCycle(job, state, history, since, now);
             }
         }
     }

@@ -227,7 +227,7 @@ public final class Autopilot {
                         && !replicaInfo.tenure().leaves())
                 .thenComparing(LONGEST_AWAY)
                 .thenComparing(ReplicaInfo::caughtUp)
-                .thenComparing(replicaInfo -> -zones.in(replicaInfo.zone()));
+                .thenComparingInt(replicaInfo -> -zones.in(replicaInfo.zone()));
         List<ReplicaInfo> order = new ArrayList<>(voters);
         order.sort(leastMissed);
         for (ReplicaInfo voter : order) {

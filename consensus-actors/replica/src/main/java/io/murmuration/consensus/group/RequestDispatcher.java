@@ -139,23 +139,19 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     }
 
     private void dispatch(long origin, Request request, long arrivedNanos) {
-        if (request instanceof Request.Command
-                || request instanceof Request.OpenSession
-                || request instanceof Request.CloseSession) {
-            commands.take(origin, request, arrivedNanos);
-        } else if (request instanceof Request.Query query) {
-            query(origin, query, arrivedNanos);
-        } else if (request instanceof Request.KeepAlive keepAlive) {
-            sessions.heard(keepAlive, arrivedNanos);
-            // A deposed leader must not confirm a renewal: its successor knows nothing of it, and
-            // would expire the session while the client relies on it (S-7).
-            reads.take(origin, keepAlive, false);
-        } else if (request instanceof Request.DescribeSession
-                || request instanceof Request.ListSessions
-                || request instanceof Request.CopyState) {
-            reads.take(origin, request, false);
-        } else {
-            dispatchRare(origin, request);
+        switch (request) {
+            case Request.Command _, Request.OpenSession _, Request.CloseSession _ ->
+                commands.take(origin, request, arrivedNanos);
+            case Request.Query query -> query(origin, query, arrivedNanos);
+            case Request.KeepAlive keepAlive -> {
+                sessions.heard(keepAlive, arrivedNanos);
+                // A deposed leader must not confirm a renewal: its successor knows nothing of it, and
+                // would expire the session while the client relies on it (S-7).
+                reads.take(origin, keepAlive, false);
+            }
+            case Request.DescribeSession _, Request.ListSessions _, Request.CopyState _ ->
+                reads.take(origin, request, false);
+            default -> dispatchRare(origin, request);
         }
     }
 
@@ -190,14 +186,11 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
 
     private void query(long origin, Request.Query query, long arrivedNanos) {
         ReadMode mode = query.mode();
-        if (mode instanceof ReadMode.AtLeast && context.lag.lags()) {
-            context.refuse(origin, query.id(), Refusal.LAGS);
-        } else if (mode instanceof ReadMode.AtLeast atLeast) {
-            takeAtLeast(origin, query, atLeast, arrivedNanos);
-        } else if (mode instanceof ReadMode.Stale stale) {
-            takeStale(origin, query, stale, queryExecutor.isFree());
-        } else {
-            reads.take(origin, query, mode instanceof ReadMode.Lease);
+        switch (mode) {
+            case ReadMode.AtLeast _ when context.lag.lags() -> context.refuse(origin, query.id(), Refusal.LAGS);
+            case ReadMode.AtLeast atLeast -> takeAtLeast(origin, query, atLeast, arrivedNanos);
+            case ReadMode.Stale stale -> takeStale(origin, query, stale, queryExecutor.isFree());
+            default -> reads.take(origin, query, mode instanceof ReadMode.Lease);
         }
     }
 

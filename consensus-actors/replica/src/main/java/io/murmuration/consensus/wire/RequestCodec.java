@@ -51,27 +51,31 @@ final class RequestCodec {
 
     static void write(Request request, PacketWriter out) {
         out.i8(request.id());
-        if (request instanceof Command command) {
-            out.i8(command.session());
-            out.i8(command.sequence());
-            // Older releases refuse a negative number, where they would overlook a further field.
-            out.i8(command.inOrder() ? ~command.ackedBelow() : command.ackedBelow());
-            out.bytes(command.command());
-        } else if (request instanceof Query query) {
-            ValueCodec.write(query.mode(), out);
-            out.bytes(query.question());
-        } else if (request instanceof KeepAlive alive) {
-            out.longs(alive.sessions());
-            if (alive.onlyLeases()) {
-                out.flag(true);
+        switch (request) {
+            case Command command -> {
+                out.i8(command.session());
+                out.i8(command.sequence());
+                // Older releases refuse a negative number, where they would overlook a further field.
+                out.i8(command.inOrder() ? ~command.ackedBelow() : command.ackedBelow());
+                out.bytes(command.command());
             }
-        } else if (request instanceof AckWatch ack) {
-            out.i8(ack.revision());
-            if (ack.awaited() != 0) {
-                out.i8(ack.awaited());
+            case Query query -> {
+                ValueCodec.write(query.mode(), out);
+                out.bytes(query.question());
             }
-        } else {
-            writeRare(request, out);
+            case KeepAlive alive -> {
+                out.longs(alive.sessions());
+                if (alive.onlyLeases()) {
+                    out.flag(true);
+                }
+            }
+            case AckWatch ack -> {
+                out.i8(ack.revision());
+                if (ack.awaited() != 0) {
+                    out.i8(ack.awaited());
+                }
+            }
+            default -> writeRare(request, out);
         }
     }
 

@@ -154,19 +154,21 @@ final class FakeGroup {
     }
 
     private Response apply(Request request) {
-        if (request instanceof Request.OpenSession open) {
-            SessionTable.Opening opening = sessions.open(open.session(), open.ttlMillis(), open.lease());
-            return opening == SessionTable.Opening.ENDED ? unknown(open.id()) : done(open.id());
-        } else if (request instanceof Request.KeepAlive keep) {
-            long[] all = keep.sessions();
-            return new Response.Renewed(
-                    keep.id(),
-                    Arrays.stream(all).filter(sessions::isOpen).toArray(),
-                    Arrays.stream(all).filter(id -> !sessions.isOpen(id)).toArray());
-        } else if (request instanceof Request.Command command) {
-            return run(command);
-        }
-        return done(request.id());
+        return switch (request) {
+            case Request.OpenSession open -> {
+                SessionTable.Opening opening = sessions.open(open.session(), open.ttlMillis(), open.lease());
+                yield opening == SessionTable.Opening.ENDED ? unknown(open.id()) : done(open.id());
+            }
+            case Request.KeepAlive keep -> {
+                long[] all = keep.sessions();
+                yield new Response.Renewed(
+                        keep.id(),
+                        Arrays.stream(all).filter(sessions::isOpen).toArray(),
+                        Arrays.stream(all).filter(id -> !sessions.isOpen(id)).toArray());
+            }
+            case Request.Command command -> run(command);
+            default -> done(request.id());
+        };
     }
 
     private Response run(Request.Command command) {
@@ -179,24 +181,20 @@ final class FakeGroup {
             return new Response.Failed(
                     command.id(), Outcome.NOT_DONE, Reason.OVERLOADED, Response.Failed.OUT_OF_ORDER, 0);
         }
-        switch (sessions.begin(command.session(), command.sequence(), command.ackedBelow())) {
+        return switch (sessions.begin(command.session(), command.sequence(), command.ackedBelow())) {
             case NEW -> {
                 execute(command);
                 sessions.remember(command.session(), command.sequence(), command.command());
-                return done(command.id());
+                yield done(command.id());
             }
             case REPEATED -> {
                 assertThat(sessions.answer(command.session(), command.sequence()))
                         .isEqualTo(command.command());
-                return done(command.id());
+                yield done(command.id());
             }
-            case FORGOTTEN -> {
-                return new Response.Failed(command.id(), Outcome.DONE, Reason.MACHINE, "forgotten", 0);
-            }
-            default -> {
-                return unknown(command.id());
-            }
-        }
+            case FORGOTTEN -> new Response.Failed(command.id(), Outcome.DONE, Reason.MACHINE, "forgotten", 0);
+            default -> unknown(command.id());
+        };
     }
 
     private void execute(Request.Command command) {

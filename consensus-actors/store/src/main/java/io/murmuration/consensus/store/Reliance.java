@@ -81,21 +81,19 @@ final class Reliance {
 
     /** Returns for how long the sender may rely on a command, whichever branch it takes. */
     QuietTimes of(StoreCommand command, LongUnaryOperator ttlNanos) {
-        if (command instanceof AcquireCommand acquire) {
-            Acquire request = acquire.request();
-            return times(kindOf(request.space()), millis(request.session(), request.delayNanos(), ttlNanos));
-        } else if (command instanceof PutCommand put) {
-            return times(Kind.ETCD, ofKey(put.key(), put.session(), ttlNanos));
-        } else if (command instanceof TxnCommand txn) {
-            return times(Kind.ETCD, Math.max(ofOps(txn.txn.then(), ttlNanos), ofOps(txn.txn.otherwise(), ttlNanos)));
-        } else if (command instanceof EtcdStepCommand step) {
-            return times(Kind.ETCD, ofStep(step.step(), ttlNanos));
-        } else if (command instanceof ZnodeCommand znode) {
-            return times(Kind.ZOOKEEPER, millis(znode.attachedSession(), 0, ttlNanos));
-        } else if (command instanceof ConsulStoreCommand consul) {
-            return times(Kind.CONSUL, consul.reliedMillis());
-        }
-        return QuietTimes.NONE;
+        return switch (command) {
+            case AcquireCommand acquire -> {
+                Acquire request = acquire.request();
+                yield times(kindOf(request.space()), millis(request.session(), request.delayNanos(), ttlNanos));
+            }
+            case PutCommand put -> times(Kind.ETCD, ofKey(put.key(), put.session(), ttlNanos));
+            case TxnCommand txn ->
+                times(Kind.ETCD, Math.max(ofOps(txn.txn.then(), ttlNanos), ofOps(txn.txn.otherwise(), ttlNanos)));
+            case EtcdStepCommand step -> times(Kind.ETCD, ofStep(step.step(), ttlNanos));
+            case ZnodeCommand znode -> times(Kind.ZOOKEEPER, millis(znode.attachedSession(), 0, ttlNanos));
+            case ConsulStoreCommand consul -> times(Kind.CONSUL, consul.reliedMillis());
+            default -> QuietTimes.NONE;
+        };
     }
 
     private static QuietTimes times(Kind kind, long millis) {

@@ -40,18 +40,19 @@ final class NaiveSteps {
     }
 
     private void run(EtcdStep step, Map<Bytes, KeyValue> before, List<Boolean> held, List<OpResult> results) {
-        if (step instanceof EtcdStep.If choice) {
-            boolean holds = choice.guards().stream().allMatch(guard -> holds(guard, in(guard.range(), before)));
-            held.add(holds);
-            (holds ? choice.then() : choice.otherwise()).forEach(each -> run(each, before, held, results));
-        } else if (step instanceof EtcdStep.Put put) {
-            results.add(put(put));
-        } else if (step instanceof EtcdStep.Delete delete) {
-            List<KeyValue> found = in(delete.op().range(), now);
-            found.forEach(entry -> now.remove(entry.key()));
-            results.add(new OpResult.Deleted(found.size(), delete.op().wantPrevious() ? found : List.of()));
-        } else {
-            results.add(select((EtcdStep.Select) step));
+        switch (step) {
+            case EtcdStep.If choice -> {
+                boolean holds = choice.guards().stream().allMatch(guard -> holds(guard, in(guard.range(), before)));
+                held.add(holds);
+                (holds ? choice.then() : choice.otherwise()).forEach(each -> run(each, before, held, results));
+            }
+            case EtcdStep.Put put -> results.add(put(put));
+            case EtcdStep.Delete delete -> {
+                List<KeyValue> found = in(delete.op().range(), now);
+                found.forEach(entry -> now.remove(entry.key()));
+                results.add(new OpResult.Deleted(found.size(), delete.op().wantPrevious() ? found : List.of()));
+            }
+            default -> results.add(select((EtcdStep.Select) step));
         }
     }
 
@@ -103,9 +104,9 @@ final class NaiveSteps {
         List<KeyValue> all = in(op.range(), op.revision() == 0 ? now : revisions.get((int) op.revision()));
         Comparator<KeyValue> order = switch (select.order()) {
             case KEY -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparing(KeyValue::version);
-            case CREATE_REVISION -> Comparator.comparing(KeyValue::createRevision);
-            case MOD_REVISION -> Comparator.comparing(KeyValue::modRevision);
+            case VERSION -> Comparator.comparingLong(KeyValue::version);
+            case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);
+            case MOD_REVISION -> Comparator.comparingLong(KeyValue::modRevision);
             case VALUE -> Comparator.comparing(KeyValue::value);
         };
         List<KeyValue> found = (op.countOnly() ? Stream.<KeyValue>empty() : all.stream())

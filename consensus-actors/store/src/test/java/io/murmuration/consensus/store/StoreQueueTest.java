@@ -434,7 +434,7 @@ class StoreQueueTest {
         long session = 1L + random.nextInt(3);
         List<Long> consumers = List.copyOf(naive.consumers.keySet());
         long consumer = consumers.isEmpty() ? 77 : consumers.get(random.nextInt(consumers.size()));
-        switch (random.nextInt(12)) {
+        return switch (random.nextInt(12)) {
             case 0, 1, 2 -> {
                 List<QueueItem> items = new ArrayList<>();
                 for (int i = random.nextInt(4); i >= 0; i--) {
@@ -446,39 +446,35 @@ class StoreQueueTest {
                 QueueCommand.Put put = new QueueCommand.Put("q", 10_000, items);
                 run(put);
                 naive.put(put, next, now);
-                return put.toString();
+                yield put.toString();
             }
             case 3 -> {
                 QueueCommand.Subscribe subscribe = new QueueCommand.Subscribe(
                         "q", session, 1 + random.nextInt(3), 2 * SECOND, 1 + random.nextInt(3), "n");
                 run(subscribe);
                 naive.subscribe(subscribe, next, now);
-                return subscribe.toString();
+                yield subscribe.toString();
             }
-            case 4, 5, 6, 7 -> {
-                return settle(naive, random, session, consumer);
-            }
+            case 4, 5, 6, 7 -> settle(naive, random, session, consumer);
             case 8 -> {
                 QueueCommand.Unsubscribe unsubscribe = new QueueCommand.Unsubscribe("q", session, consumer);
                 run(unsubscribe);
                 naive.unsubscribe(unsubscribe, next, now);
-                return unsubscribe.toString();
+                yield unsubscribe.toString();
             }
-            case 9 -> {
-                return random.nextInt(3) == 0 ? moveDead(naive, random) : move(naive, random);
-            }
+            case 9 -> random.nextInt(3) == 0 ? moveDead(naive, random) : move(naive, random);
             case 10 -> {
                 store.sessionsEnded(at(), new long[] {session});
                 naive.sessionEnded(session, next, now);
-                return "session " + session + " ended";
+                yield "session " + session + " ended";
             }
             default -> {
                 now += random.nextInt(3) * SECOND / 2;
                 store.elapsed(at());
                 naive.elapsed(next, now);
-                return "time " + now;
+                yield "time " + now;
             }
-        }
+        };
     }
 
     private String settle(NaiveQueue naive, SplittableRandom random, long session, long consumer) {

@@ -173,27 +173,30 @@ final class RandomWatchers {
     }
 
     private void hear(Watcher watcher, WatchEvent event) {
-        if (event instanceof WatchEvent.Changed changed) {
-            assertThat(watcher.begun).isTrue();
-            assertThat(expected(watcher, changed.revision())).isEqualTo(List.of(changed));
-            watcher.next = changed.revision() + 1;
-            watcher.newest = changed.revision();
-            watcher.unacked++;
-            heard++;
-            assertThat(watcher.unacked).isLessThanOrEqualTo(limits.credit());
-        } else if (event instanceof WatchEvent.Progress progress) {
-            long from = watcher.begun ? watcher.next : progress.revision() + 1;
-            watcher.begun = true;
-            watcher.next = from;
-            assertThat(expected(watcher, progress.revision())).isEmpty();
-            assertThat(progress.revision()).isBetween(from - 1, history.revision());
-            watcher.next = progress.revision() + 1;
-        } else if (event instanceof WatchEvent.Compacted compacted) {
-            assertThat(compacted.oldest()).isGreaterThan(watcher.next).isEqualTo(history.compactedBelow());
-            compactions++;
-            end(watcher);
-        } else {
-            end(watcher);
+        switch (event) {
+            case WatchEvent.Changed changed -> {
+                assertThat(watcher.begun).isTrue();
+                assertThat(expected(watcher, changed.revision())).isEqualTo(List.of(changed));
+                watcher.next = changed.revision() + 1;
+                watcher.newest = changed.revision();
+                watcher.unacked++;
+                heard++;
+                assertThat(watcher.unacked).isLessThanOrEqualTo(limits.credit());
+            }
+            case WatchEvent.Progress progress -> {
+                long from = watcher.begun ? watcher.next : progress.revision() + 1;
+                watcher.begun = true;
+                watcher.next = from;
+                assertThat(expected(watcher, progress.revision())).isEmpty();
+                assertThat(progress.revision()).isBetween(from - 1, history.revision());
+                watcher.next = progress.revision() + 1;
+            }
+            case WatchEvent.Compacted compacted -> {
+                assertThat(compacted.oldest()).isGreaterThan(watcher.next).isEqualTo(history.compactedBelow());
+                compactions++;
+                end(watcher);
+            }
+            default -> end(watcher);
         }
     }
 

@@ -166,9 +166,9 @@ final class Connector {
             boolean isSlow = System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(SILENT_HEAD_START_MILLIS);
             if (isInAHurry && isDataSource && isSlow && !login.result.isDone()) {
                 for (int more = isPool ? REQUESTS_IN_A_HURRY - requests.get() : 0; more > 0; more--) {
-                    var unused = login.request(place);
+                    var _ = login.request(place);
                 }
-                var unused = start(() -> login.borrow(idle));
+                var _ = start(() -> login.borrow(idle));
             }
         }
         try {
@@ -195,7 +195,7 @@ final class Connector {
     /** Ends the use of a connection that works. In a stop, the pool may lend none again in time. */
     void release(Link link) {
         if (isInAHurry && isDataSource && !isClosed) {
-            var unused = start(() -> passOn(link));
+            var _ = start(() -> passOn(link));
         } else {
             link.close();
         }
@@ -210,7 +210,7 @@ final class Connector {
                 if (next.isEmpty()) {
                     return;
                 }
-                var unused = next.get().check.admit(link);
+                var _ = next.get().check.admit(link);
                 isTaken = next.get().result.complete(link);
             }
         } catch (SQLException | RuntimeException | InterruptedException e) {
@@ -344,7 +344,7 @@ final class Connector {
 
         /** @param tries the first request to each host, by its place */
         Link await(Map<Integer, CompletableFuture<Void>> tries) throws SQLException {
-            var unused = CompletableFuture.allOf(tries.values().toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(tries.values().toArray(CompletableFuture<?>[]::new))
                     .exceptionally(failure -> {
                         result.completeExceptionally(failure);
                         return null;

@@ -140,7 +140,7 @@ class DatabaseTest {
             asks.acquireUninterruptibly(2);
             return true;
         };
-        var unused = connector.logIn(afterItsRequest, Optional::empty);
+        var _ = connector.logIn(afterItsRequest, Optional::empty);
         assertThat(closed.getCount()).isOne();
 
         lends.release();

@@ -302,7 +302,7 @@ public final class Registry {
     private void writeAtOnce(OwnInstance own, CompletableFuture<Void> done) {
         ServiceInstance instance = own.instance;
         if (instance == null || own.ended) {
-            var unused = own.registered.whenComplete((written, failure) -> done.complete(null));
+            var _ = own.registered.whenComplete((written, failure) -> done.complete(null));
             return;
         }
         ServiceInstance next =

@@ -55,7 +55,7 @@ public final class UnknownMembers {
         };
         members.add(look);
         look.run();
-        var unused = over.thenRun(() -> {
+        var _ = over.thenRun(() -> {
             members.remove(look);
             members.giveUp(instance);
             settled.complete(null);
@@ -80,7 +80,7 @@ public final class UnknownMembers {
     public void find(Stream<ServiceInstance> instances, Runnable then) {
         CompletableFuture<Void> all = settle(instances);
         if (!awaited.isEmpty()) {
-            var unused = all.thenRun(then);
+            var _ = all.thenRun(then);
         }
     }
 

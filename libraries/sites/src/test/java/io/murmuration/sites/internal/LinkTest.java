@@ -767,7 +767,7 @@ class LinkTest {
         assertThat(keys(east, "/_sites/west/")).hasSize(300);
 
         List<WatchEvent.Change> changes = new CopyOnWriteArrayList<>();
-        var unused = kv(east).watch(WatchSpec.of(KeyRange.prefix(Bytes.of("/_site"))), event -> {
+        var _ = kv(east).watch(WatchSpec.of(KeyRange.prefix(Bytes.of("/_site"))), event -> {
             if (event instanceof WatchEvent.Changed changed) {
                 changes.addAll(changed.changes());
             }

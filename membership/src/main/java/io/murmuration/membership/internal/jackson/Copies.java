@@ -459,20 +459,14 @@ public final class Copies {
     }
 
     private static @Nullable Class<?> orderOf(Object collection) {
-        Comparator<?> order = null;
-        if (collection instanceof SortedMap<?, ?> map) {
-            order = map.comparator();
-        } else if (collection instanceof SortedSet<?> set) {
-            order = set.comparator();
-        } else if (collection instanceof PriorityQueue<?> queue) {
-            order = queue.comparator();
-        } else if (collection instanceof PriorityBlockingQueue<?> queue) {
-            order = queue.comparator();
-        } else if (collection instanceof scala.collection.SortedOps<?, ?> sorted) {
-            order = sorted.ordering();
-        } else {
-            order = sortedKeys(collection).map(Spliterator::getComparator).orElse(null);
-        }
+        Comparator<?> order = switch (collection) {
+            case SortedMap<?, ?> map -> map.comparator();
+            case SortedSet<?> set -> set.comparator();
+            case PriorityQueue<?> queue -> queue.comparator();
+            case PriorityBlockingQueue<?> queue -> queue.comparator();
+            case scala.collection.SortedOps<?, ?> sorted -> sorted.ordering();
+            default -> sortedKeys(collection).map(Spliterator::getComparator).orElse(null);
+        };
         return order == null || order.equals(Comparator.naturalOrder()) || Libraries.isNaturalOrder(order)
                 ? null
                 : order.getClass();
@@ -675,23 +669,25 @@ public final class Copies {
 
         /** Returns what compares the elements, or null unless these are containers of one kind. */
         private @Nullable Supplier<@Nullable Change> inside(Object original, Object copy) {
-            if (original instanceof Collection<?> first && copy instanceof Collection<?> second) {
-                return () -> elements(first, second, first instanceof Set);
-            } else if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
-                return () -> entries(first, second);
-            } else if (original instanceof Object[] first && copy instanceof Object[] second) {
-                return () -> elements(Arrays.asList(first), Arrays.asList(second), false);
-            } else if (original instanceof Optional<?> first && copy instanceof Optional<?> second) {
-                return () -> compare(first.orElse(null), second.orElse(null));
-            } else if (original instanceof AtomicReference<?> first && copy instanceof AtomicReference<?> second) {
-                return () -> compare(first.get(), second.get());
-            } else if (original instanceof Map.Entry<?, ?> first && copy instanceof Map.Entry<?, ?> second) {
-                return () -> elements(
-                        Arrays.asList(first.getKey(), first.getValue()),
-                        Arrays.asList(second.getKey(), second.getValue()),
-                        false);
-            }
-            return null;
+            return switch (original) {
+                case Collection<?> first
+                when copy instanceof Collection<?> second -> () -> elements(first, second, first instanceof Set);
+                case Map<?, ?> first when copy instanceof Map<?, ?> second -> () -> entries(first, second);
+                case Object[] first
+                when copy instanceof Object[] second ->
+                    () -> elements(Arrays.asList(first), Arrays.asList(second), false);
+                case Optional<?> first
+                when copy instanceof Optional<?> second -> () -> compare(first.orElse(null), second.orElse(null));
+                case AtomicReference<?> first
+                when copy instanceof AtomicReference<?> second -> () -> compare(first.get(), second.get());
+                case Map.Entry<?, ?> first
+                when copy instanceof Map.Entry<?, ?> second ->
+                    () -> elements(
+                            Arrays.asList(first.getKey(), first.getValue()),
+                            Arrays.asList(second.getKey(), second.getValue()),
+                            false);
+                default -> null;
+            };
         }
 
         private @Nullable Change besideValue(Object original, Object copy, Shape shape) {
@@ -862,7 +858,7 @@ public final class Copies {
     /** A field that caches the hash is then the same in both. */
     private static void cacheHashes(Object original, Object copy) {
         try {
-            int unused = Objects.hash(original, copy);
+            var _ = Objects.hash(original, copy);
         } catch (RuntimeException withoutHash) {
             // Then it has cached none.
         }

@@ -102,15 +102,14 @@ final class Libraries {
     }
 
     private static Object ofScala(Object container) {
-        if (container instanceof scala.collection.Map<?, ?> map) {
-            return CollectionConverters.asJava(map);
-        } else if (container instanceof scala.collection.Set<?> set) {
-            return CollectionConverters.asJava(set);
-        } else if (container instanceof scala.collection.Iterable<?> all) {
-            return CollectionConverters.asJavaCollection(all);
-        }
-        return CollectionConverters.asJava(
-                ((scala.Product) container).productIterator().toList());
+        return switch (container) {
+            case scala.collection.Map<?, ?> map -> CollectionConverters.asJava(map);
+            case scala.collection.Set<?> set -> CollectionConverters.asJava(set);
+            case scala.collection.Iterable<?> all -> CollectionConverters.asJavaCollection(all);
+            default ->
+                CollectionConverters.asJava(
+                        ((scala.Product) container).productIterator().toList());
+        };
     }
 
     private static Optional<Method> vavr(Class<?> type, String kind, String method) {

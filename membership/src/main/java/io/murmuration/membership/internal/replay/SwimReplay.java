@@ -141,24 +141,18 @@ public final class SwimReplay implements Effects {
 
     private void handle(SwimInput next) {
         try {
-            if (next instanceof SwimInput.Tick) {
-                core.tick(nowNanos, checker);
-            } else if (next instanceof SwimInput.Ran) {
-                core.ran(nowNanos);
-            } else if (next instanceof SwimInput.Received received) {
-                core.receive(received.from(), received.packet(), nowNanos, checker);
-            } else if (next instanceof SwimInput.Unreadable other) {
-                core.receiveUnreadable(other.from(), other.header(), other.join(), nowNanos, checker);
-            } else if (next instanceof SwimInput.Join join) {
-                core.join(join.seeds(), nowNanos, checker);
-            } else if (next instanceof SwimInput.Seeds changed) {
-                core.seeds(changed.seeds());
-            } else if (next instanceof SwimInput.ConnectionBroken broken) {
-                core.connectionBroken(broken.subject(), broken.refuses(), nowNanos, checker);
-            } else if (next instanceof SwimInput.Leave) {
-                core.leave(nowNanos, checker);
-            } else {
-                change(next);
+            switch (next) {
+                case SwimInput.Tick _ -> core.tick(nowNanos, checker);
+                case SwimInput.Ran _ -> core.ran(nowNanos);
+                case SwimInput.Received received -> core.receive(received.from(), received.packet(), nowNanos, checker);
+                case SwimInput.Unreadable other ->
+                    core.receiveUnreadable(other.from(), other.header(), other.join(), nowNanos, checker);
+                case SwimInput.Join join -> core.join(join.seeds(), nowNanos, checker);
+                case SwimInput.Seeds changed -> core.seeds(changed.seeds());
+                case SwimInput.ConnectionBroken broken ->
+                    core.connectionBroken(broken.subject(), broken.refuses(), nowNanos, checker);
+                case SwimInput.Leave _ -> core.leave(nowNanos, checker);
+                default -> change(next);
             }
         } catch (IllegalArgumentException | IllegalStateException refused) {
             // The node has refused this input, too: the next hash of effects would show if not.

@@ -156,7 +156,7 @@ public final class MemoryPort {
         @Override
         public Executor executor() {
             return task -> {
-                var unused = resumed.thenRun(() -> thread.execute(task));
+                var _ = resumed.thenRun(() -> thread.execute(task));
             };
         }
 

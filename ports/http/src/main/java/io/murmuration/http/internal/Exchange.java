@@ -80,7 +80,7 @@ public abstract class Exchange {
         if (isOpen()) {
             byte[] body = text.getBytes(StandardCharsets.UTF_8);
             head(status, headers, body.length);
-            var unused = end(method.equals("HEAD") ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
+            var _ = end(method.equals("HEAD") ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
         }
     }
 

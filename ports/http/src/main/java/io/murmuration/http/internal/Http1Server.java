@@ -152,8 +152,7 @@ public final class Http1Server extends ChannelDuplexHandler {
             router.accept(exchange);
             if (exchange.awaitsContinue && !exchange.hasHead) {
                 exchange.awaitsContinue = false;
-                var unused =
-                        exchange.send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+                var _ = exchange.send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
         }
     }
@@ -170,11 +169,11 @@ public final class Http1Server extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         if (current == null) {
-            var unused = context.close(promise);
+            var _ = context.close(promise);
         } else {
             closing = true;
             current.closing();
-            var unused = context.channel().closeFuture().addListener(done -> promise.trySuccess());
+            var _ = context.channel().closeFuture().addListener(done -> promise.trySuccess());
         }
     }
 
@@ -184,7 +183,7 @@ public final class Http1Server extends ChannelDuplexHandler {
             if (current != null && !current.requestIsWhole) {
                 connection.abort();
             } else {
-                var unused = context.channel().close();
+                var _ = context.channel().close();
             }
         }
     }
@@ -203,9 +202,9 @@ public final class Http1Server extends ChannelDuplexHandler {
         }
         connection.channel.config().setAutoRead(true);
         if (tls != null) {
-            var unused = tls.closeOutbound();
+            var _ = tls.closeOutbound();
         } else if (connection.channel instanceof DuplexChannel socket) {
-            var unused = socket.shutdownOutput();
+            var _ = socket.shutdownOutput();
         }
     }
 
@@ -300,7 +299,7 @@ public final class Http1Server extends ChannelDuplexHandler {
             } else if (isOld) {
                 head.headers().set("Connection", HttpHeaderValues.KEEP_ALIVE);
             }
-            var unused = send(head);
+            var _ = send(head);
         }
 
         private ChannelFuture send(HttpObject part) {
@@ -331,7 +330,7 @@ public final class Http1Server extends ChannelDuplexHandler {
             closed();
             if (closing || (isLast && waiting.isEmpty())) {
                 dropWaiting();
-                var unused = connection.channel.close();
+                var _ = connection.channel.close();
             } else if (!keepsAlive) {
                 linger();
             } else if (!connection.channel.config().isAutoRead()) {

@@ -122,7 +122,7 @@ public final class PortSocket {
                     bound.cause());
         }
         socket = bound.channel();
-        var unused = loop.scheduleWithFixedDelay(this::tick, TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
+        var _ = loop.scheduleWithFixedDelay(this::tick, TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
         return address();
     }
 
@@ -149,7 +149,7 @@ public final class PortSocket {
             }
         }
         silent.add(connection);
-        var unused = channel.closeFuture().addListener(done -> {
+        var _ = channel.closeFuture().addListener(done -> {
             if (silent.remove(connection) || served.remove(connection)) {
                 files.give();
             }
@@ -217,7 +217,7 @@ public final class PortSocket {
                 Stream.concat(Stream.of(listening), all().stream().map(connection -> connection.channel))
                         .map(PortSocket::close)
                         .toArray(CompletableFuture[]::new));
-        var unused = listening
+        var _ = listening
                 .eventLoop()
                 .schedule(() -> closed.complete(null), LAST_ANSWERS.toMillis(), TimeUnit.MILLISECONDS);
         return closed;
@@ -225,7 +225,7 @@ public final class PortSocket {
 
     private static CompletableFuture<Void> close(Channel channel) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        var unused = channel.close().addListener(done -> closed.complete(null));
+        var _ = channel.close().addListener(done -> closed.complete(null));
         return closed;
     }
 }

@@ -150,8 +150,8 @@ public final class Records {
         return parts.stream()
                 .sorted(Comparator.comparing((Found part) -> part.head.core().node())
                         .thenComparing(part -> part.head.core().name())
-                        .thenComparing(part -> part.number)
-                        .thenComparing(part -> part.head.wallMillis()))
+                        .thenComparingLong(part -> part.number)
+                        .thenComparingLong(part -> part.head.wallMillis()))
                 .toList();
     }
 

@@ -74,14 +74,11 @@ public final class WatchValidator {
 
     private static void received(WatchJudge judge, WatchEvent event) {
         judge.beforeEvent(event);
-        if (event instanceof Changed changed) {
-            judge.changed(changed);
-        } else if (event instanceof WatchEvent.Progress progress) {
-            judge.progress(progress.revision());
-        } else if (event instanceof WatchEvent.Compacted compacted) {
-            judge.compacted(compacted.oldest());
-        } else {
-            judge.ended();
+        switch (event) {
+            case Changed changed -> judge.changed(changed);
+            case WatchEvent.Progress progress -> judge.progress(progress.revision());
+            case WatchEvent.Compacted compacted -> judge.compacted(compacted.oldest());
+            default -> judge.ended();
         }
     }
 }

@@ -364,7 +364,7 @@ final class ClaimRun extends GroupRun {
         }
         if (course == 1) {
             // It has left the store by then, and waits for an heir of its group.
-            var unused = away.get(0).process.leave();
+            var _ = away.get(0).process.leave();
             platform.pass(Duration.ofSeconds(10));
         }
         note("cut off and stop", away);
@@ -429,7 +429,7 @@ final class ClaimRun extends GroupRun {
 
         FillableArbiter.takeAway(arbiter, inWrite);
         for (Instance each : all) {
-            var unused = each.process.leave();
+            var _ = each.process.leave();
         }
         platform.pass(Duration.ofMillis(random.nextInt(1_000, 15_000)));
         FillableArbiter.free(arbiter);
@@ -618,7 +618,7 @@ final class ClaimRun extends GroupRun {
                 platform.cutOff(List.of(only), true);
             }
         });
-        var unused = only.process.leave();
+        var _ = only.process.leave();
         platform.await("the first log is copied", isSilent::get);
         Duration began = platform.elapsed();
         groups.forEach(heir.coordination::run);
@@ -642,7 +642,7 @@ final class ClaimRun extends GroupRun {
         fillStore(first);
         refuseCopies(List.of(first));
         write(only);
-        var unused = only.process.leave();
+        var _ = only.process.leave();
         platform.pass(Duration.ofSeconds(1));
         Duration took = platform.stop(platform.running);
         Instance next = platform.launch(1, "").get(0);

@@ -161,7 +161,7 @@ class HeirsWithoutArbiterTest {
         // Later writes reach only the heir, and may be lost with it.
         for (int i = 1; i <= (heirRunsIt ? 100 : 3_000) && !left.isDone(); i++) {
             int number = i;
-            var unused = memo.apply(Integer.toString(number))
+            var _ = memo.apply(Integer.toString(number))
                     .thenRun(() -> acknowledged.accumulateAndGet(number, Math::max));
             platform.pass(Duration.ofMillis(10));
         }
@@ -385,7 +385,7 @@ class HeirsWithoutArbiterTest {
         link("old", "nothing");
         platform.pass(Duration.ofSeconds(6));
 
-        var unused = old.get(0).process.leave();
+        var _ = old.get(0).process.leave();
         platform.pass(Duration.ofSeconds(8));
         link("old", "folder");
         platform.pass(A_WHILE);

@@ -163,7 +163,7 @@ class PlainEntityQuotaTest {
 
     private void fillTheStore() {
         for (int bytes = 1 << 19; bytes > 10; bytes /= 2) {
-            var unused = cluster.node(1).coordination().kv().put("filler" + bytes, "x".repeat(bytes));
+            var _ = cluster.node(1).coordination().kv().put("filler" + bytes, "x".repeat(bytes));
             pass(1);
         }
     }

@@ -162,7 +162,7 @@ public final class FastPaxos extends Node {
     private static String pick(Collection<Vote> votes, String ifNobodyVoted) {
         int k = votes.stream().mapToInt(Vote::round).max().orElse(0);
         List<Vote> last = votes.stream().filter(each -> each.round == k).toList();
-        Comparator<Vote> byFrequency = Comparator.comparing(each -> Collections.frequency(last, each));
+        Comparator<Vote> byFrequency = Comparator.comparingInt(each -> Collections.frequency(last, each));
         return k == 0 ? ifNobodyVoted : Collections.max(last, byFrequency).value;
     }
 

@@ -54,23 +54,21 @@ final class Agreeable implements Liar {
     }
 
     private static @Nullable Message yesTo(Message asked) {
-        if (asked instanceof RaftAdapter.Wrapped wrapped && wrapped.raft() instanceof RequestVote vote) {
-            return new RaftAdapter.Wrapped(
-                    new VoteReply(vote.to(), vote.from(), vote.term(), vote.preVote(), false, 0, 0));
-        } else if (asked instanceof Bully.Election) {
-            return new Bully.Answer();
-        } else if (asked instanceof Ring.Election || asked instanceof Ring.Elected) {
-            return new Ring.Ack(asked);
-        } else if (asked instanceof LeaseRegister.CompareAndSet change) {
-            return new LeaseRegister.Value(change.next(), change.isHeartbeat());
-        } else if (asked instanceof Redlock.SetIfAbsent set) {
-            return new Redlock.SetReply(set.value(), true, 0);
-        } else if (asked instanceof Redlock.Raise raise) {
-            return new Redlock.Raised(raise.value());
-        } else if (asked instanceof Client.Request request && request.value().startsWith(RaftLock.LOCK)) {
-            // The first grant is in the slot after the leader's first entry.
-            return new Client.Reply(request.value(), 1, RaftLock.GRANTED);
-        }
-        return null;
+        return switch (asked) {
+            case RaftAdapter.Wrapped wrapped
+            when wrapped.raft() instanceof RequestVote vote ->
+                new RaftAdapter.Wrapped(
+                        new VoteReply(vote.to(), vote.from(), vote.term(), vote.preVote(), false, 0, 0));
+            case Bully.Election _ -> new Bully.Answer();
+            case Ring.Election _, Ring.Elected _ -> new Ring.Ack(asked);
+            case LeaseRegister.CompareAndSet change -> new LeaseRegister.Value(change.next(), change.isHeartbeat());
+            case Redlock.SetIfAbsent set -> new Redlock.SetReply(set.value(), true, 0);
+            case Redlock.Raise raise -> new Redlock.Raised(raise.value());
+            case Client.Request request
+            when request.value().startsWith(RaftLock.LOCK) ->
+                // The first grant is in the slot after the leader's first entry.
+                new Client.Reply(request.value(), 1, RaftLock.GRANTED);
+            default -> null;
+        };
     }
 }

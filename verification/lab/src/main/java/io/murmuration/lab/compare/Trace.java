@@ -69,16 +69,18 @@ public final class Trace {
 
     /** Describes a message in one line. Proofs are counted, not shown. */
     static String describe(Message message) {
-        if (message instanceof RaftAdapter.Wrapped wrapped) {
-            return "term " + wrapped.raft().term() + ", " + MessageText.content(wrapped.raft());
-        } else if (message instanceof Pbft.ViewChange change) {
-            return "ViewChange[view=" + change.view() + ", proofs="
-                    + change.prepared().size() + "]";
-        } else if (message instanceof Pbft.NewView view) {
-            return "NewView[view=" + view.view() + ", viewChanges="
-                    + view.viewChanges().size() + "]";
-        }
-        return message.toString().replaceAll("(, )?isHeartbeat=false", "").replace("[]", "");
+        return switch (message) {
+            case RaftAdapter.Wrapped wrapped ->
+                "term " + wrapped.raft().term() + ", " + MessageText.content(wrapped.raft());
+            case Pbft.ViewChange change ->
+                "ViewChange[view=" + change.view() + ", proofs="
+                        + change.prepared().size() + "]";
+            case Pbft.NewView view ->
+                "NewView[view=" + view.view() + ", viewChanges="
+                        + view.viewChanges().size() + "]";
+            default ->
+                message.toString().replaceAll("(, )?isHeartbeat=false", "").replace("[]", "");
+        };
     }
 
     /** Returns a line for each event, with the time at which a message arrives or would have. */

@@ -217,26 +217,18 @@ final class Operator implements Simulation.Target {
     private @Nullable Change draw(Configuration current) {
         ReplicaSet voters = current.voters();
         ReplicaSet learners = current.learners();
-        switch (random.nextInt(6)) {
+        return switch (random.nextInt(6)) {
             case 0 -> {
                 SimulatedReplica added = cluster.newReplica();
-                return added == null ? null : new Change(typeOfNew(), added.id());
+                yield added == null ? null : new Change(typeOfNew(), added.id());
             }
-            case 1, 2 -> {
-                return learners.isEmpty() ? null : new Change(ChangeType.ADD_VOTER, any(learners));
-            }
-            case 3 -> {
-                return new Change(ChangeType.ADD_LEARNER, any(voters));
-            }
-            case 4 -> {
-                return new Change(ChangeType.REMOVE, any(current.replicas()));
-            }
-            default -> {
+            case 1, 2 -> learners.isEmpty() ? null : new Change(ChangeType.ADD_VOTER, any(learners));
+            case 3 -> new Change(ChangeType.ADD_LEARNER, any(voters));
+            case 4 -> new Change(ChangeType.REMOVE, any(current.replicas()));
+            default ->
                 // A replica that was removed and still has its log, or was never a member.
-                return new Change(
-                        typeOfNew(), 1 + random.nextInt(cluster.replicas().size()));
-            }
-        }
+                new Change(typeOfNew(), 1 + random.nextInt(cluster.replicas().size()));
+        };
     }
 
     private long any(ReplicaSet replicas) {

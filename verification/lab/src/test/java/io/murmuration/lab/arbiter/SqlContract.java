@@ -575,7 +575,7 @@ abstract class SqlContract extends ServerContract {
             pooled.hurry();
             // A stop repeats a backup that has failed.
             for (int left = tries; left > 0 && count("murmuration_files") == 0; left--) {
-                var unused = catchThrowable(() -> pooled.put("f", out -> out.write(7)));
+                var _ = catchThrowable(() -> pooled.put("f", out -> out.write(7)));
             }
 
             assertThat(count("murmuration_files WHERE chunks = 1")).isOne();

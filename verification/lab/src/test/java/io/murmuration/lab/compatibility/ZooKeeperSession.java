@@ -128,20 +128,20 @@ final class ZooKeeperSession implements AutoCloseable {
     }
 
     private static void write(DataOutputStream out, Object field) throws IOException {
-        if (field instanceof List<?> fields) {
-            for (Object each : fields) {
-                write(out, each);
+        switch (field) {
+            case List<?> fields -> {
+                for (Object each : fields) {
+                    write(out, each);
+                }
             }
-        } else if (field instanceof Integer number) {
-            out.writeInt(number);
-        } else if (field instanceof Long number) {
-            out.writeLong(number);
-        } else if (field instanceof Boolean flag) {
-            out.writeBoolean(flag);
-        } else {
-            byte[] bytes = field instanceof String text ? text.getBytes(UTF_8) : (byte[]) field;
-            out.writeInt(bytes.length);
-            out.write(bytes);
+            case Integer number -> out.writeInt(number);
+            case Long number -> out.writeLong(number);
+            case Boolean flag -> out.writeBoolean(flag);
+            default -> {
+                byte[] bytes = field instanceof String text ? text.getBytes(UTF_8) : (byte[]) field;
+                out.writeInt(bytes.length);
+                out.write(bytes);
+            }
         }
     }
 

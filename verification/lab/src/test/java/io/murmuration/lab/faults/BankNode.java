@@ -107,23 +107,26 @@ final class BankNode {
     }
 
     private Effect handle(Account was, Command command) {
-        if (command instanceof Transfer transfer) {
-            long number = transfer.number();
-            Account next = new Account(
-                    was.balance() - amountOf(number), with(was.debits(), number), was.credits(), was.reminded());
-            Effect effect = Effect.save(next)
-                    .send(account(transfer.to()), new Credit(number))
-                    .remind("r" + number, Duration.ofMillis(number % 3_000), new Reminder(number));
-            return transfer.replyTo() == null ? effect : effect.thenReply(transfer.replyTo(), next);
-        } else if (command instanceof Credit credit) {
-            long balance = was.balance() + amountOf(credit.number());
-            return Effect.save(
-                    new Account(balance, was.debits(), with(was.credits(), credit.number()), was.reminded()));
-        } else if (command instanceof Reminder reminder) {
-            return Effect.save(
-                    new Account(was.balance(), was.debits(), was.credits(), with(was.reminded(), reminder.number())));
-        }
-        return Effect.none().thenReply(((Read) command).replyTo(), was);
+        return switch (command) {
+            case Transfer transfer -> {
+                long number = transfer.number();
+                Account next = new Account(
+                        was.balance() - amountOf(number), with(was.debits(), number), was.credits(), was.reminded());
+                Effect effect = Effect.save(next)
+                        .send(account(transfer.to()), new Credit(number))
+                        .remind("r" + number, Duration.ofMillis(number % 3_000), new Reminder(number));
+                yield transfer.replyTo() == null ? effect : effect.thenReply(transfer.replyTo(), next);
+            }
+            case Credit credit -> {
+                long balance = was.balance() + amountOf(credit.number());
+                yield Effect.save(
+                        new Account(balance, was.debits(), with(was.credits(), credit.number()), was.reminded()));
+            }
+            case Reminder reminder ->
+                Effect.save(new Account(
+                        was.balance(), was.debits(), was.credits(), with(was.reminded(), reminder.number())));
+            default -> Effect.none().thenReply(((Read) command).replyTo(), was);
+        };
     }
 
     private EntityRef<Command> account(int id) {

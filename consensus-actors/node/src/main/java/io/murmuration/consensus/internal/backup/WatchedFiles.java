@@ -60,7 +60,7 @@ public final class WatchedFiles {
 
     private void closeLater(Object answer) {
         if (answer instanceof InputStream file) {
-            var unused = begin(() -> {
+            var _ = begin(() -> {
                 file.close();
                 return true;
             });

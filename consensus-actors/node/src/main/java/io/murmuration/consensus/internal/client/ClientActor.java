@@ -277,28 +277,21 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     private void taken(Command command) {
-        if (command instanceof Call call) {
-            onCall(call);
-        } else if (command instanceof Run run) {
-            onRun(run);
-        } else if (command instanceof OpenSession open) {
-            onOpenSession(open);
-        } else if (command instanceof Watch watch) {
-            onWatch(watch);
-        } else if (command instanceof Cancel cancel) {
-            onCancel(cancel);
-        } else if (command instanceof RequestProgress request) {
-            group(request.group()).requestProgress(request, runtime.nowNanos());
-        } else if (command instanceof AsUser as) {
-            acting = as.caller();
-            taken(as.command());
-            acting = null;
-        } else if (command instanceof Forget) {
-            forget();
-        } else if (command instanceof Detach detach) {
-            detach(detach);
-        } else {
-            throw new IllegalArgumentException("unexpected command of a caller: " + command);
+        switch (command) {
+            case Call call -> onCall(call);
+            case Run run -> onRun(run);
+            case OpenSession open -> onOpenSession(open);
+            case Watch watch -> onWatch(watch);
+            case Cancel cancel -> onCancel(cancel);
+            case RequestProgress request -> group(request.group()).requestProgress(request, runtime.nowNanos());
+            case AsUser as -> {
+                acting = as.caller();
+                taken(as.command());
+                acting = null;
+            }
+            case Forget _ -> forget();
+            case Detach detach -> detach(detach);
+            default -> throw new IllegalArgumentException("unexpected command of a caller: " + command);
         }
     }
 

@@ -87,14 +87,13 @@ public final class JobRunner implements LeaderSteps {
                 cycle = current;
             }
             JobCycle.Step step = current.next(clock.instant());
-            if (step instanceof JobCycle.Step.Await wait) {
-                return Optional.of(wait.time().plusMillis(1));
-            } else if (step instanceof JobCycle.Step.Save save) {
-                revision = save(save, current, leadership);
-            } else if (step instanceof JobCycle.Step.Run run) {
-                run(run.tick(), current, leadership);
-            } else {
-                current = null;
+            switch (step) {
+                case JobCycle.Step.Await wait -> {
+                    return Optional.of(wait.time().plusMillis(1));
+                }
+                case JobCycle.Step.Save save -> revision = save(save, current, leadership);
+                case JobCycle.Step.Run run -> run(run.tick(), current, leadership);
+                default -> current = null;
             }
         }
         return Optional.empty();

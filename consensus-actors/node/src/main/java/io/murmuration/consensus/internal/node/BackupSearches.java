@@ -54,7 +54,7 @@ final class BackupSearches {
                 each -> taken.size() < MOST_LOGS && taken.putIfAbsent(each.log().group(), each) == null);
         List<BackupPlace.Wanted> wanted =
                 taken.values().stream().map(Waiting::log).toList();
-        var unused = CompletableFuture.supplyAsync(() -> read(backups, wanted), aside)
+        var _ = CompletableFuture.supplyAsync(() -> read(backups, wanted), aside)
                 .whenCompleteAsync(
                         (copies, failure) -> {
                             taken.forEach((name, each) -> {

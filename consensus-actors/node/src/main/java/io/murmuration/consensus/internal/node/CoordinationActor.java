@@ -631,7 +631,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             return;
         }
         if (!started) {
-            var unused = Coordination.get(getContext().getSystem()).start();
+            var _ = Coordination.get(getContext().getSystem()).start();
         }
         after(TICK, () -> onReplicaHostCommand(new Decommission.Request(left, request.lastMayGo(), request.done())));
     }

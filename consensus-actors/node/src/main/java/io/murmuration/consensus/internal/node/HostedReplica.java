@@ -125,24 +125,24 @@ final class HostedReplica {
     /** Returns what listeners are told about an event of the store's replica; null if nothing. */
     @Nullable
     CoordinationEvent translate(GroupEvent event) {
-        if (event instanceof GroupEvent.LeaderChanged changed) {
-            return new CoordinationEvent.LeaderChanged(
-                    nodeOf(changed.leader()), changed.leader() == replica, changed.term());
-        } else if (event instanceof GroupEvent.QuorumLost lost) {
-            return new CoordinationEvent.QuorumLost(Duration.ofNanos(lost.silentNanos()));
-        } else if (event instanceof GroupEvent.QuorumRegained regained) {
-            return new CoordinationEvent.QuorumRegained(Duration.ofNanos(regained.lostNanos()));
-        } else if (event instanceof GroupEvent.Reconfigured changed) {
-            return new CoordinationEvent.MembersChanged(
-                    changed.addresses(), changed.configuration().toString());
-        } else if (event instanceof GroupEvent.Removed) {
-            return new CoordinationEvent.Waiting(
-                    "this node's replica was removed from the group: it asks to join again while the node runs");
-        } else if (event instanceof GroupEvent.Diverged diverged) {
-            return new CoordinationEvent.Stopped("this node's state differs from that of the other nodes at entry "
-                    + diverged.index() + ": keep its directory for analysis, and start it with an empty one");
-        }
-        return null;
+        return switch (event) {
+            case GroupEvent.LeaderChanged changed ->
+                new CoordinationEvent.LeaderChanged(
+                        nodeOf(changed.leader()), changed.leader() == replica, changed.term());
+            case GroupEvent.QuorumLost lost -> new CoordinationEvent.QuorumLost(Duration.ofNanos(lost.silentNanos()));
+            case GroupEvent.QuorumRegained regained ->
+                new CoordinationEvent.QuorumRegained(Duration.ofNanos(regained.lostNanos()));
+            case GroupEvent.Reconfigured changed ->
+                new CoordinationEvent.MembersChanged(
+                        changed.addresses(), changed.configuration().toString());
+            case GroupEvent.Removed _ ->
+                new CoordinationEvent.Waiting(
+                        "this node's replica was removed from the group: it asks to join again while the node runs");
+            case GroupEvent.Diverged diverged ->
+                new CoordinationEvent.Stopped("this node's state differs from that of the other nodes at entry "
+                        + diverged.index() + ": keep its directory for analysis, and start it with an empty one");
+            default -> null;
+        };
     }
 
     private String nodeOf(long id) {

@@ -274,7 +274,7 @@ final class LeftOffers {
         if (reading.isDone()) {
             reading = CompletableFuture.supplyAsync(() -> readOffers(files, cluster), aside);
         }
-        var unused = reading.thenAcceptAsync(
+        var _ = reading.thenAcceptAsync(
                 all -> {
                     CompletionStage<?> last = CompletableFuture.completedStage(true);
                     for (Left each : all) {
@@ -322,7 +322,7 @@ final class LeftOffers {
             }
             return last;
         });
-        var unused = tidying.whenCompleteAsync(
+        var _ = tidying.whenCompleteAsync(
                 (done, failure) -> {
                     if (isUntidy) {
                         tidy();

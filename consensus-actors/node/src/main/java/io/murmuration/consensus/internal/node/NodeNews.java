@@ -80,7 +80,7 @@ final class NodeNews {
         if (next != part
                 && Coordination.get(system).settings().contacts().addresses().isEmpty()) {
             part = next;
-            var unused = Membership.get(system)
+            var _ = Membership.get(system)
                     .updateEndpoint(Part.ENDPOINT, next.text())
                     .exceptionally(failure -> {
                         // After a timeout, the part is still published when the node joins.

@@ -45,7 +45,7 @@ final class PartTurns {
     <T> CompletionStage<T> send(long bytesLeft, Supplier<CompletionStage<T>> sending) {
         Waiting part = new Waiting(bytesLeft, new CompletableFuture<>());
         CompletableFuture<T> sent = new CompletableFuture<>();
-        var unused = part.turn().thenCompose(began -> sending.get()).whenComplete((result, failure) -> {
+        var _ = part.turn().thenCompose(began -> sending.get()).whenComplete((result, failure) -> {
             boolean isPrompt =
                     failure == null && nanos.getAsLong() - part.turn().join() <= PROMPT.toNanos();
             // The next part of this log queues up first, or two logs would take turns.

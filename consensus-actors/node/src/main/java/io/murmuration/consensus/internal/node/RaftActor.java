@@ -482,15 +482,20 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     private Behavior<Command> onWake(Wake wake) {
         long now = runtime.nowNanos();
-        if (wake == Wake.CLOSE) {
-            replica.close("its node leaves");
-            replica.turn(now, System.currentTimeMillis());
-            return drain();
-        } else if (wake == Wake.DRAIN) {
-            return drain();
-        } else if (wake == Wake.TURN) {
-            turnComing = false;
-            return turn(now);
+        switch (wake) {
+            case CLOSE -> {
+                replica.close("its node leaves");
+                replica.turn(now, System.currentTimeMillis());
+                return drain();
+            }
+            case DRAIN -> {
+                return drain();
+            }
+            case TURN -> {
+                turnComing = false;
+                return turn(now);
+            }
+            default -> {}
         }
         if (!stopped) {
             identity.tick(now);

@@ -77,29 +77,26 @@ final class RaftCodec {
     }
 
     static int kindOf(RaftInput input) {
-        if (input instanceof RaftInput.Step step) {
-            return switch (step.message().kind()) {
-                case APPEND_ENTRIES -> APPEND;
-                case APPEND_REPLY -> APPEND_REPLY;
-                case HEARTBEAT -> HEARTBEAT;
-                case HEARTBEAT_REPLY -> HEARTBEAT_REPLY;
-                case STORAGE_APPENDED -> STORED;
-                case READ_INDEX -> READ_INDEX;
-                case READ_INDEX_REPLY -> READ_INDEX_REPLY;
-                default -> OTHER;
-            };
-        } else if (input instanceof RaftInput.Take) {
-            return TAKE;
-        } else if (input instanceof RaftInput.Applied) {
-            return APPLIED;
-        } else if (input instanceof RaftInput.Propose) {
-            return PROPOSE;
-        } else if (input instanceof RaftInput.Tick) {
-            return TICK;
-        } else if (input instanceof RaftInput.Read) {
-            return READ;
-        }
-        return input instanceof RaftInput.CheckLease ? CHECK_LEASE : OTHER;
+        return switch (input) {
+            case RaftInput.Step step ->
+                switch (step.message().kind()) {
+                    case APPEND_ENTRIES -> APPEND;
+                    case APPEND_REPLY -> APPEND_REPLY;
+                    case HEARTBEAT -> HEARTBEAT;
+                    case HEARTBEAT_REPLY -> HEARTBEAT_REPLY;
+                    case STORAGE_APPENDED -> STORED;
+                    case READ_INDEX -> READ_INDEX;
+                    case READ_INDEX_REPLY -> READ_INDEX_REPLY;
+                    default -> OTHER;
+                };
+            case RaftInput.Take _ -> TAKE;
+            case RaftInput.Applied _ -> APPLIED;
+            case RaftInput.Propose _ -> PROPOSE;
+            case RaftInput.Tick _ -> TICK;
+            case RaftInput.Read _ -> READ;
+            case RaftInput.CheckLease _ -> CHECK_LEASE;
+            default -> OTHER;
+        };
     }
 
     /** Writes what follows the kind of the input. */

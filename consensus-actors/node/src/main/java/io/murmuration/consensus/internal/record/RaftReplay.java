@@ -212,26 +212,17 @@ public final class RaftReplay {
     }
 
     private void handle(RaftInput next) {
-        if (next instanceof RaftInput.Step step) {
-            core.step(step.message(), nowNanos);
-        } else if (next instanceof RaftInput.Take) {
-            ready = core.ready(nowNanos);
-        } else if (next instanceof RaftInput.Tick) {
-            core.tick(nowNanos);
-        } else if (next instanceof RaftInput.Applied applied) {
-            core.applied(applied.index());
-        } else if (next instanceof RaftInput.Propose propose) {
-            core.propose(propose.payloads());
-        } else if (next instanceof RaftInput.Read read) {
-            core.read(read.context(), read.lease(), nowNanos);
-        } else if (next instanceof RaftInput.CheckLease) {
-            core.leaseHolds(nowNanos);
-        } else if (next instanceof RaftInput.Hint hint) {
-            core.hint(hint.leader());
-        } else if (next instanceof RaftInput.Unreachable unreachable) {
-            core.reportUnreachable(unreachable.peer());
-        } else {
-            handleRare(next);
+        switch (next) {
+            case RaftInput.Step step -> core.step(step.message(), nowNanos);
+            case RaftInput.Take _ -> ready = core.ready(nowNanos);
+            case RaftInput.Tick _ -> core.tick(nowNanos);
+            case RaftInput.Applied applied -> core.applied(applied.index());
+            case RaftInput.Propose propose -> core.propose(propose.payloads());
+            case RaftInput.Read read -> core.read(read.context(), read.lease(), nowNanos);
+            case RaftInput.CheckLease _ -> core.leaseHolds(nowNanos);
+            case RaftInput.Hint hint -> core.hint(hint.leader());
+            case RaftInput.Unreachable unreachable -> core.reportUnreachable(unreachable.peer());
+            default -> handleRare(next);
         }
     }
 

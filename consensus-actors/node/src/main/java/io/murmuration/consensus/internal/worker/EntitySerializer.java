@@ -95,25 +95,25 @@ final class EntitySerializer extends SerializerWithStringManifest {
     }
 
     private static void write(Output out, Item<EntityMessage> item) {
-        if (item instanceof Item.Send<EntityMessage> send) {
-            String trace = send.content().trace();
-            out.u1(trace.isEmpty() ? SEND : TRACED).i8(send.number()).i4(send.slot());
-            write(out.i8(send.token()).flag(send.urgent()).text(send.id()), send.content());
-            if (!trace.isEmpty()) {
-                out.text(trace);
+        switch (item) {
+            case Item.Send<EntityMessage> send -> {
+                String trace = send.content().trace();
+                out.u1(trace.isEmpty() ? SEND : TRACED).i8(send.number()).i4(send.slot());
+                write(out.i8(send.token()).flag(send.urgent()).text(send.id()), send.content());
+                if (!trace.isEmpty()) {
+                    out.text(trace);
+                }
             }
-        } else if (item instanceof Item.Settled<EntityMessage> settled) {
-            Loss loss = settled.loss();
-            out.u1(loss == null ? HANDLED : LOST).i8(settled.number());
-            if (loss != null) {
-                write(out, loss);
+            case Item.Settled<EntityMessage> settled -> {
+                Loss loss = settled.loss();
+                out.u1(loss == null ? HANDLED : LOST).i8(settled.number());
+                if (loss != null) {
+                    write(out, loss);
+                }
             }
-        } else if (item instanceof Item.Reply<EntityMessage> reply) {
-            write(out.u1(REPLY).text(reply.asker()), reply.content());
-        } else if (item instanceof Item.Returned<EntityMessage> returned) {
-            out.u1(RETURNED).i8(returned.number());
-        } else {
-            out.u1(LEAVING);
+            case Item.Reply<EntityMessage> reply -> write(out.u1(REPLY).text(reply.asker()), reply.content());
+            case Item.Returned<EntityMessage> returned -> out.u1(RETURNED).i8(returned.number());
+            default -> out.u1(LEAVING);
         }
     }
 

@@ -125,36 +125,36 @@ public final class StateReader {
 
     private Object numbers(StateTag tag) {
         int length = in.count(in.left());
-        switch (tag) {
+        return switch (tag) {
             case LONGS -> {
                 long[] numbers = new long[length];
                 for (int i = 0; i < length; i++) {
                     numbers[i] = in.signed();
                 }
-                return numbers;
+                yield numbers;
             }
             case INTS -> {
                 int[] numbers = new int[length];
                 for (int i = 0; i < length; i++) {
                     numbers[i] = (int) in.signed();
                 }
-                return numbers;
+                yield numbers;
             }
             case DOUBLES -> {
                 double[] numbers = new double[length];
                 for (int i = 0; i < length; i++) {
                     numbers[i] = Double.longBitsToDouble(in.fixed());
                 }
-                return numbers;
+                yield numbers;
             }
             default -> {
                 boolean[] truths = new boolean[length];
                 for (int i = 0; i < length; i++) {
                     truths[i] = in.octet() != 0;
                 }
-                return truths;
+                yield truths;
             }
-        }
+        };
     }
 
     private Object array() {

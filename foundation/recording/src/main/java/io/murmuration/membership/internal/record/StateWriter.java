@@ -102,45 +102,54 @@ public final class StateWriter {
     }
 
     private boolean array(Object value) {
-        if (value instanceof String text) {
-            tag(StateTag.TEXT);
-            out.text(text);
-        } else if (value instanceof byte[] bytes) {
-            tag(StateTag.BYTES);
-            out.number(bytes.length);
-        } else if (value instanceof long[] numbers) {
-            tag(StateTag.LONGS);
-            out.number(numbers.length);
-            for (long number : numbers) {
-                out.signed(number);
+        switch (value) {
+            case String text -> {
+                tag(StateTag.TEXT);
+                out.text(text);
             }
-        } else if (value instanceof int[] numbers) {
-            tag(StateTag.INTS);
-            out.number(numbers.length);
-            for (int number : numbers) {
-                out.signed(number);
+            case byte[] bytes -> {
+                tag(StateTag.BYTES);
+                out.number(bytes.length);
             }
-        } else if (value instanceof double[] numbers) {
-            tag(StateTag.DOUBLES);
-            out.number(numbers.length);
-            for (double number : numbers) {
-                out.fixed(Double.doubleToRawLongBits(number));
+            case long[] numbers -> {
+                tag(StateTag.LONGS);
+                out.number(numbers.length);
+                for (long number : numbers) {
+                    out.signed(number);
+                }
             }
-        } else if (value instanceof boolean[] truths) {
-            tag(StateTag.BOOLEANS);
-            out.number(truths.length);
-            for (boolean truth : truths) {
-                out.octet(truth ? 1 : 0);
+            case int[] numbers -> {
+                tag(StateTag.INTS);
+                out.number(numbers.length);
+                for (int number : numbers) {
+                    out.signed(number);
+                }
             }
-        } else if (value instanceof @Nullable Object[] objects) {
-            tag(StateTag.ARRAY);
-            type(value.getClass());
-            out.number(objects.length);
-            for (Object each : objects) {
-                value(each);
+            case double[] numbers -> {
+                tag(StateTag.DOUBLES);
+                out.number(numbers.length);
+                for (double number : numbers) {
+                    out.fixed(Double.doubleToRawLongBits(number));
+                }
             }
-        } else {
-            return false;
+            case boolean[] truths -> {
+                tag(StateTag.BOOLEANS);
+                out.number(truths.length);
+                for (boolean truth : truths) {
+                    out.octet(truth ? 1 : 0);
+                }
+            }
+            case Object[] objects -> {
+                tag(StateTag.ARRAY);
+                type(value.getClass());
+                out.number(objects.length);
+                for (Object each : objects) {
+                    value(each);
+                }
+            }
+            default -> {
+                return false;
+            }
         }
         return true;
     }

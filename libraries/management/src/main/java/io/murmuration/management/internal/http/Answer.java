@@ -73,14 +73,12 @@ record Answer(int status, String contentType, byte[] body) implements Reply {
         json.put("error", explains ? message + " (this node is waiting: " + waiting + ")" : message);
         json.put("outcome", failure.outcome().name().toLowerCase(Locale.ROOT));
         json.put("reason", failure.reason().name().toLowerCase(Locale.ROOT));
-        if (failure.reason() == Reason.COMPACTED) {
-            json.put("oldest_revision", failure.detail());
-        } else if (failure.reason() == Reason.TOO_STALE) {
-            json.put("age_ms", failure.detail());
-        } else if (failure.reason() == Reason.STALE_VERSION) {
-            json.put("current_version", failure.detail());
-        } else if (failure.reason() == Reason.NOT_KEPT) {
-            json.put("oldest_version", failure.detail());
+        switch (failure.reason()) {
+            case COMPACTED -> json.put("oldest_revision", failure.detail());
+            case TOO_STALE -> json.put("age_ms", failure.detail());
+            case STALE_VERSION -> json.put("current_version", failure.detail());
+            case NOT_KEPT -> json.put("oldest_version", failure.detail());
+            default -> {}
         }
         return json;
     }

@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -117,8 +116,7 @@ final class RequestThreads implements Executor, AutoCloseable {
                 new SynchronousQueue<>(),
                 task -> Daemons.create("management-" + numbers.incrementAndGet(), task));
         looking = Executors.newSingleThreadScheduledExecutor(Daemons.named("management-clock"));
-        ScheduledFuture<?> unused =
-                looking.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = looking.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Runs what reads and answers a request. */

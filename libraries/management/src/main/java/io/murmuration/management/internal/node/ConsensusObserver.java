@@ -83,8 +83,7 @@ final class ConsensusObserver implements AutoCloseable {
     void observe(Consumer<String> stopped, Consumer<String> unreachable) {
         Reachability reachability = reachability(stopped, unreachable);
         checks = checker.scheduleWithFixedDelay(reachability::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
-        var unused =
-                checker.scheduleWithFixedDelay(this::expectRemoval, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+        var _ = checker.scheduleWithFixedDelay(this::expectRemoval, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The catalogue starts with its first use, and has to see the removal of a dead member. */
@@ -100,7 +99,7 @@ final class ConsensusObserver implements AutoCloseable {
                 new ConsoleRecorder(coordination, () -> membership.view().self(), timeline, trends);
         recorder = own;
         long period = Trends.PERIOD.toMillis();
-        var unused = checker.scheduleWithFixedDelay(own::sample, period, period, TimeUnit.MILLISECONDS);
+        var _ = checker.scheduleWithFixedDelay(own::sample, period, period, TimeUnit.MILLISECONDS);
     }
 
     /** Returns what {@link #observe} checks repeatedly. */

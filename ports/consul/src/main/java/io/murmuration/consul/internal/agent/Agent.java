@@ -281,7 +281,7 @@ public final class Agent {
                 record.size() <= RECORD_BYTES,
                 "the instance takes " + record.size() + " bytes with its checks, the limit is " + RECORD_BYTES);
         // The stored form has all defaults, so it may be beyond a limit that the request was not.
-        var unused = Kept.decode(record);
+        var _ = Kept.decode(record);
         Description description = after.description();
         boolean isNew = before == null || !before.description().service().equals(description.service());
         Refusal.require(

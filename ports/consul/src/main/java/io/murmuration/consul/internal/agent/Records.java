@@ -111,7 +111,7 @@ final class Records {
 
     /** Notes that this node runs. If that fails, its checks expire earlier after a restart. */
     void beat() {
-        var unused = kv.commitConsul(Txn.of(running()));
+        var _ = kv.commitConsul(Txn.of(running()));
     }
 
     private Op running() {
@@ -185,7 +185,7 @@ final class Records {
         }
         CompletableFuture<?>[] writes =
                 ids.stream().map(id -> save(id).toCompletableFuture()).toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(writes).whenComplete((done, failure) -> {
+        var _ = CompletableFuture.allOf(writes).whenComplete((done, failure) -> {
             if (failure != null && !hasFailed) {
                 LOG.warn(
                         "registrations at Consul's port not saved yet: {}",

@@ -71,7 +71,7 @@ public final class PortThread implements Executor {
     }
 
     private static void schedule(EventExecutor loop, Runnable task) {
-        var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
     }
 
     /** Returns whether a stage has succeeded within some time. Fails if it has failed by then. */

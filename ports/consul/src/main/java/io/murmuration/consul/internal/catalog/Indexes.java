@@ -132,7 +132,7 @@ public final class Indexes {
         Runnable callOff = thread.after(isPatient ? patience : CATCHING_UP, wake);
         Set<Runnable> queries = waiting.computeIfAbsent(subject, first -> new LinkedHashSet<>());
         queries.add(wake);
-        var unused = request.gone().thenRun(wake);
+        var _ = request.gone().thenRun(wake);
         return due.thenRun(() -> {
             callOff.run();
             queries.remove(wake);

@@ -79,7 +79,7 @@ public final class ProbeRun {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, patience)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(addresses.get(0), probe.port());
-        var unused = outcome.thenRun(() -> {
+        var _ = outcome.thenRun(() -> {
             // A reader that has the status closes the connection itself.
             Reader reader = connecting.channel().pipeline().get(Reader.class);
             if (reader == null || !reader.isDraining) {
@@ -128,7 +128,7 @@ public final class ProbeRun {
                 ServerNames.verify(
                         channel.pipeline().get(SslHandler.class).engine().getSession(), serverName(http));
             }
-            var unused = channel.writeAndFlush(request(http));
+            var _ = channel.writeAndFlush(request(http));
         } catch (SSLException | IllegalArgumentException e) {
             fail(String.valueOf(e.getMessage()));
         }
@@ -199,15 +199,15 @@ public final class ProbeRun {
             } else if (part.forEachByte(head::take) >= 0) {
                 isDraining = true;
                 Runnable close = () -> {
-                    var unused = context.close();
+                    var _ = context.close();
                 };
-                var unused = context.executor().schedule(close, REST_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = context.executor().schedule(close, REST_MILLIS, TimeUnit.MILLISECONDS);
                 finish(head.problem());
             }
             part.release();
             if (bytes > MOST_BYTES || !head.problem().isEmpty()) {
                 finish(head.problem());
-                var unused = context.close();
+                var _ = context.close();
             }
         }
 

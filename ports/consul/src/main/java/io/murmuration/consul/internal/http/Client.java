@@ -239,7 +239,7 @@ final class Client extends ChannelInboundHandlerAdapter {
                 }
             }
             boolean isLast = part == parts.size();
-            var unused = (isLast ? http.end(piece) : http.write(piece)).addListener(written -> {
+            var _ = (isLast ? http.end(piece) : http.write(piece)).addListener(written -> {
                 memory.freePiece(most);
                 if (!written.isSuccess()) {
                     connection.abort();

@@ -112,7 +112,7 @@ final class Queries {
     private CompletionStage<Long> change(Selection selection, long since, Request request, boolean isForeign) {
         CompletableFuture<Long> changed = new CompletableFuture<>();
         Runnable callOff = thread.after(request.patience(isForeign), () -> changed.complete(0L));
-        var unused = request.gone().thenRun(() -> changed.complete(0L));
+        var _ = request.gone().thenRun(() -> changed.complete(0L));
         List<WatchHandle> watches = selection.ranges().stream()
                 .map(range -> kv.watch(
                         WatchSpec.of(range).from(since + 1).firstOnly(),

@@ -140,7 +140,7 @@ public final class LookUps {
             return routes.apply(request);
         }
         CompletableFuture<Void> due = new CompletableFuture<>();
-        var unused = request.gone().thenRun(() -> due.complete(null));
+        var _ = request.gone().thenRun(() -> due.complete(null));
         CompletionStage<Answer> answer = routes.apply(request.until(due));
         waiting.add(due);
         return answer.whenComplete((made, failure) -> waiting.remove(due)).thenApply(made -> {

@@ -67,6 +67,6 @@ public final class Port {
 
     /** Ends the thread, and with it all connections. */
     public void endThread() {
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

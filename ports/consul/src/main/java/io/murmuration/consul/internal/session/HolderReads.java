@@ -53,7 +53,7 @@ final class HolderReads {
             return routes.apply(request);
         }
         CompletableFuture<Void> due = new CompletableFuture<>();
-        var unused = request.gone().thenRun(() -> due.complete(null));
+        var _ = request.gone().thenRun(() -> due.complete(null));
         Read read = new Read(thread.nowNanos(), new CompletableFuture<>());
         routes.apply(request.until(due)).whenComplete((made, failure) -> {
             if (failure == null) {

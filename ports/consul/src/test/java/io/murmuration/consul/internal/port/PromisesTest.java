@@ -141,7 +141,7 @@ class PromisesTest {
         if (!end.isDone() && replies.size() < 1_000) {
             CompletableFuture<TestPort.Reply> reply = one.send("PUT", "agent/service/deregister/web", "");
             replies.add(reply);
-            var unused = reply.thenRun(() -> deregisterUntil(end, replies));
+            var _ = reply.thenRun(() -> deregisterUntil(end, replies));
         }
     }
 

@@ -220,7 +220,7 @@ public final class CallAuthenticator implements Authenticator {
     }
 
     private void askForLevel(CompletableFuture<Void> reached, int attempts) {
-        var unused = knownLevel().whenComplete((known, failure) -> {
+        var _ = knownLevel().whenComplete((known, failure) -> {
             if (failure != null) {
                 reached.completeExceptionally(failure);
             } else if (known >= FeatureLevel.ETCD) {

@@ -65,7 +65,7 @@ final class Senders {
     private void tickSoon() {
         if (!ticks) {
             ticks = true;
-            var unused = system.scheduler().scheduleOnce(TICK, this::tick, OwnDispatcher.of(system));
+            var _ = system.scheduler().scheduleOnce(TICK, this::tick, OwnDispatcher.of(system));
         }
     }
 

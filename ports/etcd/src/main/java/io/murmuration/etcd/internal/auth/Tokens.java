@@ -59,7 +59,7 @@ final class Tokens {
             if (now - last.renewingNanos >= RENEW_NANOS
                     && last.login.getNow(INVALID).stamp() != 0) {
                 last.renewingNanos = now;
-                var unused = remembered(text, renew(Token.parse(text).orElseThrow()));
+                var _ = remembered(text, renew(Token.parse(text).orElseThrow()));
             }
             return last.login;
         }

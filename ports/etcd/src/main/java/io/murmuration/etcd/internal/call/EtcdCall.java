@@ -77,7 +77,7 @@ public final class EtcdCall {
 
     /** Goes on with a result on the port's thread, as {@link #execute}. A failure ends the call. */
     public <T> void then(CompletionStage<T> stage, Consumer<T> next) {
-        var unused = stage.whenComplete((result, failure) -> execute(() -> {
+        var _ = stage.whenComplete((result, failure) -> execute(() -> {
             if (failure == null) {
                 next.accept(result);
             } else {

@@ -77,7 +77,7 @@ public final class ClientUrl {
                 ? member.host()
                 : port.getAddress().getHostAddress().replaceFirst("%.*", "");
         url = stated.isEmpty() ? scheme + new Address(host, port.getPort()) : stated;
-        var unused = membership.updateEndpoint(Members.ENDPOINT, url).whenComplete((self, failure) -> {
+        var _ = membership.updateEndpoint(Members.ENDPOINT, url).whenComplete((self, failure) -> {
             if (failure != null) {
                 LOG.warn("etcd client URL not published: reason={}", failure.getMessage());
             }

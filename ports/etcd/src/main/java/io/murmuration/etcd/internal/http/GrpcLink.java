@@ -68,7 +68,7 @@ final class GrpcLink extends HttpLink {
     /** @param method null if the port has none of the requested name */
     static void open(Port port, Http2Server.OfStream stream, @Nullable Method method) {
         if (method == null) {
-            var unused = stream.headers(status(new EtcdException(Code.UNIMPLEMENTED, "unknown method"), false), true);
+            var _ = stream.headers(status(new EtcdException(Code.UNIMPLEMENTED, "unknown method"), false), true);
         } else {
             GrpcLink link = new GrpcLink(port, stream, method);
             link.keepDeadline();
@@ -188,7 +188,7 @@ final class GrpcLink extends HttpLink {
         }
         if (!hasHead) {
             hasHead = true;
-            var unused = stream.headers(HEAD, false);
+            var _ = stream.headers(HEAD, false);
         }
         write(bytes);
     }

@@ -110,14 +110,14 @@ final class Http2Server extends Http2ConnectionHandler {
         connection.flushSoon();
         ScheduledFuture<?> looks = added.executor()
                 .scheduleWithFixedDelay(() -> look(added), LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = added.channel().closeFuture().addListener(closed -> looks.cancel(false));
+        var _ = added.channel().closeFuture().addListener(closed -> looks.cancel(false));
     }
 
     /** TCP's keep-alive does not find a client that has vanished while data is on its way to it. */
     private void look(ChannelHandlerContext out) {
         silentLooks = connection().numActiveStreams() == 0 ? 0 : silentLooks + 1;
         if (silentLooks == 1) {
-            var unused = encoder().writePing(out, false, 0, out.newPromise());
+            var _ = encoder().writePing(out, false, 0, out.newPromise());
             connection.flushSoon();
         } else if (silentLooks == SILENT_LOOKS) {
             connection.abort();
@@ -272,7 +272,7 @@ final class Http2Server extends Http2ConnectionHandler {
         public void head(int status, Map<String, String> fields, long bytes) {
             Http2Headers head = new DefaultHttp2Headers().status(Integer.toString(status));
             fields.forEach((name, value) -> head.set(name.toLowerCase(Locale.ROOT), value));
-            var unused = headers(bytes < 0 ? head : head.setLong("content-length", bytes), false);
+            var _ = headers(bytes < 0 ? head : head.setLong("content-length", bytes), false);
         }
 
         /** Sends the head of the response, or its trailers. */
@@ -314,7 +314,7 @@ final class Http2Server extends Http2ConnectionHandler {
             if (stream.state() != Http2Stream.State.CLOSED) {
                 open = false;
                 Http2Error why = mayRepeat ? Http2Error.REFUSED_STREAM : Http2Error.ENHANCE_YOUR_CALM;
-                var unused = resetStream(out, stream.id(), why.code(), out.newPromise());
+                var _ = resetStream(out, stream.id(), why.code(), out.newPromise());
                 stream.close(); // Netty would wait until the socket has taken the frame
                 connection.flushSoon();
             }

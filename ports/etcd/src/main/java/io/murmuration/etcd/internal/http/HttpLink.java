@@ -174,7 +174,7 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
     private void sending(int bytes, ChannelFuture written) {
         unreadBytes += bytes + CALL_BYTES;
         full |= unreadBytes > FULL_BYTES;
-        var unused = written.addListener(done -> {
+        var _ = written.addListener(done -> {
             unreadBytes -= bytes + CALL_BYTES;
             readBytes += bytes;
             account();

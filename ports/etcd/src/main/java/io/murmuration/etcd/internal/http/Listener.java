@@ -82,13 +82,13 @@ public final class Listener {
             asked = true;
             CompletableFuture<?> reached = leader.get().toCompletableFuture();
             isReady = reached.isDone();
-            var unused = reached.thenRunAsync(this::serveHttp2, port.thread());
+            var _ = reached.thenRunAsync(this::serveHttp2, port.thread());
         }
         SslHandler tls = connection.channel.pipeline().get(SslHandler.class);
         if (tls != null) {
             tls.engine().setHandshakeApplicationProtocolSelector((shaking, offered) -> versionOf(offered));
             // In TLS 1.3 a client closes only its half, and may wait for ours.
-            var unused = tls.sslCloseFuture()
+            var _ = tls.sslCloseFuture()
                     .addListener(closed -> tls.closeOutbound().addListener(sent -> connection.abort()));
         }
         connection.channel.pipeline().addLast(new VersionChoice(connection, router, () -> isReady));
@@ -119,18 +119,18 @@ public final class Listener {
     /** Closes the socket, ends all streams, and closes each connection when it has its answers. */
     public CompletionStage<Void> close() {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        var unused = loop.terminationFuture().addListener(done -> ended.complete(null));
+        var _ = loop.terminationFuture().addListener(done -> ended.complete(null));
         port.thread().execute(this::closeAll);
         return ended;
     }
 
     private void closeAll() {
-        var unused = server.close().thenRun(this::endThread);
+        var _ = server.close().thenRun(this::endThread);
         List.copyOf(port.streams())
                 .forEach(call -> call.fail(EtcdException.server(Code.UNAVAILABLE, "server stopped")));
     }
 
     private void endThread() {
-        var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

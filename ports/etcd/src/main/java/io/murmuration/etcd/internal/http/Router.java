@@ -97,7 +97,7 @@ final class Router implements Consumer<Exchange> {
             http.answer(400, "Bad Request\n");
             return;
         }
-        var unused = page.apply(query)
+        var _ = page.apply(query)
                 .whenCompleteAsync(
                         (shown, failure) -> {
                             if (failure == null) {

@@ -123,7 +123,7 @@ final class RangeInPieces {
                 false,
                 op.descending());
         Kv kv = call.coordination().kv();
-        var unused = kv.findEtcdStep(
+        var _ = kv.findEtcdStep(
                         new EtcdStep.Select(page, EtcdStep.Order.KEY, select.filter()),
                         new ReadMode.AtLeast(first.revision()))
                 .whenComplete((answer, failure) -> call.execute(() -> {

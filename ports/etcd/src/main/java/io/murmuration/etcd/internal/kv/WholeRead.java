@@ -152,7 +152,7 @@ final class WholeRead {
                 false,
                 arePagesDescending());
         EtcdStep.Select next = new EtcdStep.Select(page, EtcdStep.Order.KEY, select().filter());
-        var unused = kv.findEtcdStep(next, new ReadMode.AtLeast(first.revision()))
+        var _ = kv.findEtcdStep(next, new ReadMode.AtLeast(first.revision()))
                 .whenComplete((answer, failure) -> call.execute(() -> {
                     if (failure == null) {
                         take(range, (OpResult.Found) answer.results().get(0));

@@ -101,7 +101,7 @@ final class KeyQueue {
      */
     static void unlock(EtcdCall call, Bytes key, long created, CompletableFuture<Long> gone) {
         Kv kv = call.writer();
-        var unused = kv.findEtcdStep(own(key), ReadMode.LINEARIZABLE)
+        var _ = kv.findEtcdStep(own(key), ReadMode.LINEARIZABLE)
                 .whenComplete((read, unread) -> call.execute(() -> {
                     KeyValue own = unread == null ? entry(read, 0) : null;
                     if (unread != null) {

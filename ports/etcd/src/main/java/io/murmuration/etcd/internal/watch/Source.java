@@ -52,7 +52,7 @@ final class Source {
                 && feed.selection.previous()
                 && PreviousValues.areLacking(changed)) {
             cut = true;
-            var unused = PreviousValues.add(kv, changed, PREVIOUS_FACTOR * feeds.mostBytes)
+            var _ = PreviousValues.add(kv, changed, PREVIOUS_FACTOR * feeds.mostBytes)
                     .whenComplete((whole, failure) -> {
                         if (failure == null) {
                             pass(whole);

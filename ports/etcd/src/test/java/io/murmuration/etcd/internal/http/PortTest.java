@@ -181,7 +181,7 @@ class PortTest {
     private Answer call(String method, String encoding, Buffer body) {
         return grpc(method)
                 .compose(request -> {
-                    var unused = request.putHeader("grpc-encoding", encoding).end(body);
+                    var _ = request.putHeader("grpc-encoding", encoding).end(body);
                     return request.response()
                             .compose(response -> response.body().map(all -> {
                                 var status = response.headers().contains("grpc-status")

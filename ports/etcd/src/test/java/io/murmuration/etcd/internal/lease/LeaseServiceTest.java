@@ -102,7 +102,7 @@ class LeaseServiceTest {
                     .filter(node -> !node.equals(left))
                     .forEach(lost.faults()::crash);
             lost.time().advance(Duration.ofSeconds(4));
-            var unused = left.coordination().recovery().recover();
+            var _ = left.coordination().recovery().recover();
             lost.time().advance(Duration.ofSeconds(19));
 
             assertThatThrownBy(() -> at.call(LEASE + "Grant", ask)).hasMessageContaining("restored or recovered");
