@@ -204,7 +204,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         } else if (stashed != null) {
             stashed.confirmAfter(work);
         }
-        if (stored != null && (stashed == null || !stashed.isInterrupted(stored))) {
+        if (stored != null && (stashed == null || !isInBehavior() || !stashed.isInterrupted(stored))) {
             addConfirmation(work);
         }
     }
@@ -218,6 +218,21 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null
                 ? guard.stashed.takes(element, before)
                 : next -> {};
+    }
+
+    /**
+     * Returns whether the guard of this thread keeps an element of a stash for later. It does while
+     * it has to see when a stored message is handled, and Akka would only stash the element.
+     */
+    static boolean defers(Object element, Behavior<?> next) {
+        if (Origin.CURRENT.get() instanceof EntityGuard guard
+                && guard.stashed != null
+                && AkkaStash.wouldTake(next)
+                && !AkkaStash.isOwn(element)) {
+            guard.stashed.defer(element);
+            return true;
+        }
+        return false;
     }
 
     /** The actor of this thread passes the elements of a stash to this behavior. */
@@ -251,7 +266,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             waiting.returned(
                     context.asScala(),
                     Behavior.canonicalize(next, context.asScala().currentBehavior(), context));
-            stashed = waiting.isEmpty() ? null : waiting;
+            stashed = waiting.isEmpty() && stored == null ? null : waiting;
         }
         return next;
     }
@@ -343,27 +358,37 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /** Returns the message whose turn it is; null if all have to wait. */
     private @Nullable Object due(Object message, Behavior<Object> current) {
-        ArrayDeque<Object> waiting = held;
         if (message == Resume.INSTANCE) {
-            Object first = waiting == null || AkkaStash.wouldTake(current) ? null : waiting.poll();
-            held = waiting == null || waiting.isEmpty() ? null : waiting;
             resumes = false;
-            return first;
-        } else if ((waiting == null && !AkkaStash.wouldTake(current)) || AkkaStash.isOwn(message)) {
+            return AkkaStash.wouldTake(current) ? null : nextHeld();
+        } else if ((!holds() && !AkkaStash.wouldTake(current)) || AkkaStash.isOwn(message)) {
             return message;
         }
-        held = waiting == null ? new ArrayDeque<>(2) : waiting;
+        held = held == null ? new ArrayDeque<>(2) : held;
         held.add(message);
         return null;
     }
 
+    private boolean holds() {
+        return held != null || (stashed != null && stashed.hasDeferred());
+    }
+
+    private @Nullable Object nextHeld() {
+        if (stashed != null && stashed.hasDeferred()) {
+            return stashed.nextDeferred();
+        }
+        Object first = held == null ? null : held.poll();
+        held = held == null || held.isEmpty() ? null : held;
+        return first;
+    }
+
     /** What the actor has handled may have ended its write or its backoff. */
     private Behavior<Object> resume(TypedActorContext<Object> context, Behavior<Object> next) {
-        if (held == null || !Behavior.isAlive(next)) {
+        if (!holds() || !Behavior.isAlive(next)) {
             return next;
         }
         Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
-        if (AkkaStash.isInBackoff(now) && held.contains(StopSignal.STOP)) {
+        if (AkkaStash.isInBackoff(now) && held != null && held.contains(StopSignal.STOP)) {
             // Its messages have waited in the region, and go to the next life.
             return Behaviors.stopped();
         } else if (!resumes && !AkkaStash.wouldTake(now)) {
@@ -453,7 +478,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 return next;
             }
             boolean goesOn = next == Behaviors.same()
-                    && held == null
+                    && !holds()
                     && count < TURN
                     && run.region.nowNanos() - begunNanos < TURN_NANOS;
             boolean wasRestarted = restarts != null && AkkaStash.hasRestarted(restarts, before);
@@ -502,7 +527,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 waiting.succeed(own, successor);
                 successor = null;
             }
-        } else if (stashed != null && stashed.isEmpty()) {
+        } else if (stashed != null && stashed.isEmpty() && !AkkaStash.isWriting(next)) {
+            // After a write, its message may still unstash others.
             stashed = null;
         }
         return next;

@@ -96,9 +96,7 @@ final class EntityStore {
     }
 
     /** Ends a reminder with its change of itself, unless it was cancelled or replaced meanwhile. */
-    CompletionStage<Void> replace(EntityContext entity, EntityMessage.Stored own, Step.Reminder reminder) {
-        Step.Settlement end = own.settlement()
-                .whileItHas(own.packed().manifest(), Bytes.wrap(own.packed().bytes()));
+    CompletionStage<Void> replace(EntityContext entity, Step.Settlement end, Step.Reminder reminder) {
         return writeInOrder(
                 new Subject(entity.id(), reminder.name()),
                 new Step(target(entity.id()), entity.guard(), Step.ANY, end, Step.Change.of(reminder)));

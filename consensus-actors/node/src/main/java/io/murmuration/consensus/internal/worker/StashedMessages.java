@@ -162,6 +162,12 @@ final class StashedMessages {
     /** The message that was handled between two of its deliveries. The next one confirms it. */
     private @Nullable Waiting unconfirmed;
 
+    /** The unstashed elements that Akka would only have stashed again, out of a guard's sight. */
+    private final List<Object> deferred = new ArrayList<>();
+
+    /** Those of the actor's current message, which go before the others. */
+    private int newlyDeferred;
+
     private @Nullable Stored inHand;
 
     /** Whether an exception has hidden what the behavior handles, until the actor returns. */
@@ -176,7 +182,19 @@ final class StashedMessages {
     }
 
     boolean isEmpty() {
-        return all.isEmpty() && unconfirmed == null;
+        return all.isEmpty() && unconfirmed == null && deferred.isEmpty();
+    }
+
+    void defer(Object element) {
+        deferred.add(newlyDeferred++, element);
+    }
+
+    boolean hasDeferred() {
+        return !deferred.isEmpty();
+    }
+
+    Object nextDeferred() {
+        return deferred.removeFirst();
     }
 
     /**
@@ -186,7 +204,7 @@ final class StashedMessages {
      */
     Supplier<@Nullable CompletionStage<?>> follow(
             Stored message, Object opened, ActorContext<?> actor, Behavior<?> before) {
-        Waiting waiting = new Waiting(message, opened, new Stashes(actor, before));
+        Waiting waiting = new Waiting(message, opened, new Stashes(actor, before, deferred));
         all.add(waiting);
         return () -> {
             waiting.isNew = false;
@@ -283,11 +301,9 @@ final class StashedMessages {
         return inHand;
     }
 
-    /** Returns whether the handler of this message waits while it unstashes another one. */
+    /** Returns whether the behavior handles another message, which this one has unstashed. */
     boolean isInterrupted(Stored message) {
-        return !isUnsure
-                && !message.equals(inHand)
-                && all.stream().anyMatch(each -> each.isNew && !each.isInHand && each.message.equals(message));
+        return !isUnsure && !message.equals(inHand);
     }
 
     /** Keeps the change of a reminder until that has left its stash. */
@@ -306,6 +322,7 @@ final class StashedMessages {
         restarts = AkkaStash.restartsOf(now);
         inHand = null;
         isUnsure = false;
+        newlyDeferred = 0;
         if (!AkkaStash.wouldTake(now)) {
             all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
         }
@@ -320,10 +337,10 @@ final class StashedMessages {
      * A persistent actor has its state and its stash again after a failed write. Another one may
      * have the stash, but no reason to empty it.
      */
-    private static boolean isLeftBehind(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
+    private boolean isLeftBehind(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
+        Behavior<?> reaching = AkkaStash.isPersistent(now) ? now : Behaviors.empty();
         boolean isGone = waiting.isInDoubt
-                && !(AkkaStash.isPersistent(now)
-                        && new Stashes(actor, now).elements().containsAll(waiting.parts));
+                && !new Stashes(actor, reaching, deferred).elements().containsAll(waiting.parts);
         waiting.isInDoubt = false;
         if (isGone) {
             waiting.fail(RESTARTED);

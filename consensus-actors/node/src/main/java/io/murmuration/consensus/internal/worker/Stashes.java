@@ -86,9 +86,13 @@ final class Stashes {
     private final ActorContext<?> actor;
     private final Set<StashBuffer<?>> all = byIdentity();
 
+    /** The elements that have left them, and wait before the guard. */
+    private final List<Object> deferred;
+
     /** Finds the stashes of a behavior of this actor. */
-    Stashes(ActorContext<?> actor, Behavior<?> behavior) {
+    Stashes(ActorContext<?> actor, Behavior<?> behavior, List<Object> deferred) {
         this.actor = actor;
+        this.deferred = deferred;
         follow(behavior);
     }
 
@@ -184,6 +188,7 @@ final class Stashes {
     /** Returns the elements of all stashes, by their identity. */
     Set<Object> elements() {
         Set<Object> elements = byIdentity();
+        elements.addAll(deferred);
         for (StashBuffer<?> stash : all) {
             stash.foreach(element -> {
                 elements.add(AkkaStash.commandOf(element));

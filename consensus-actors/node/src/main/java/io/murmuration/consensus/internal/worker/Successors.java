@@ -1,10 +1,13 @@
 package io.murmuration.consensus.internal.worker;
 
 import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.durable.Step;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,37 +22,46 @@ final class Successors {
 
     private record Name(String id, String reminder) {}
 
-    private final Map<Name, Successor> waiting = new ConcurrentHashMap<>();
+    /** A reminder that was replaced may still be handled, so each message has its own change. */
+    private final Map<Name, Map<Step.Settlement, Successor>> waiting = new ConcurrentHashMap<>();
 
     /** Takes a reminder's change of itself, and writes nothing yet. */
     Successor add(EntityStore store, EntityContext entity, EntityMessage.Stored own, Step.Reminder change) {
-        Successor next = new Successor(new Name(entity.id(), change.name()), () -> store.replace(entity, own, change));
-        Successor replaced = waiting.put(next.name, next);
-        if (replaced != null) {
-            replaced.outcome.complete(next.written());
-        }
+        Step.Settlement end = own.settlement()
+                .whileItHas(own.packed().manifest(), Bytes.wrap(own.packed().bytes()));
+        Successor next =
+                new Successor(new Name(entity.id(), change.name()), end, () -> store.replace(entity, end, change));
+        List<Successor> replaced = new ArrayList<>(1);
+        waiting.compute(next.name, (_, known) -> {
+            Map<Step.Settlement, Successor> all = known == null ? HashMap.newHashMap(1) : known;
+            Optional.ofNullable(all.put(end, next)).ifPresent(replaced::add);
+            return all;
+        });
+        replaced.forEach(each -> each.outcome.complete(next.written()));
         return next;
     }
 
     /** Writes any other change of a reminder. */
     CompletionStage<Void> write(EntityStore store, EntityContext entity, Step.Reminder change) {
-        Successor replaced = waiting.remove(new Name(entity.id(), change.name()));
+        Map<Step.Settlement, Successor> replaced = waiting.remove(new Name(entity.id(), change.name()));
         CompletionStage<Void> written = store.change(entity, change);
         if (replaced != null) {
-            replaced.outcome.complete(written);
+            replaced.values().forEach(each -> each.outcome.complete(written));
         }
         return written;
     }
 
     final class Successor {
         private final Name name;
+        private final Step.Settlement settlement;
         private final Supplier<CompletionStage<Void>> write;
 
         /** Completes with its write, or with that of the call which has taken its place. */
         private final CompletableFuture<CompletionStage<Void>> outcome = new CompletableFuture<>();
 
-        private Successor(Name name, Supplier<CompletionStage<Void>> write) {
+        private Successor(Name name, Step.Settlement settlement, Supplier<CompletionStage<Void>> write) {
             this.name = name;
+            this.settlement = settlement;
             this.write = write;
         }
 
@@ -66,15 +78,15 @@ final class Successors {
         private void end(boolean writes) {
             List<CompletionStage<Void>> own = new ArrayList<>(1);
             // The map's lock keeps a later call behind this write.
-            waiting.computeIfPresent(name, (same, held) -> {
-                if (!held.equals(this)) {
-                    return held;
+            waiting.computeIfPresent(name, (_, all) -> {
+                if (!all.remove(settlement, this)) {
+                    return all;
                 }
                 own.add(
                         writes
                                 ? write.get()
                                 : CompletableFuture.failedStage(new IllegalStateException("its reminder has failed")));
-                return null;
+                return all.isEmpty() ? null : all;
             });
             own.forEach(outcome::complete);
         }

@@ -71,7 +71,9 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        if (leadership.isValid()) {
+        if (EntityGuard.defers(message, current)) {
+            return Behaviors.same();
+        } else if (leadership.isValid()) {
             Consumer<Behavior<?>> took = EntityGuard.unstashes(message, current);
             Behavior<Object> next = Behavior.start(target.apply(context, message), context);
             took.accept(next);

@@ -1,0 +1,194 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Guards;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The calls of an unstashed message belong to it, and not to the one that has unstashed it. */
+@Tag("cluster")
+@MurmurationTest(nodes = 1, config = """
+        akka.persistence.journal.plugin = rows
+        akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+        akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+        rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
+        rows.plugin-dispatcher = akka.actor.default-dispatcher
+        """)
+class StashedWorkTest {
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final List<String> handled = new ArrayList<>();
+    private Function<EntityContext, Behavior<String>> behavior = entity -> new Gate(entity, false);
+    private Cluster cluster;
+
+    @BeforeEach
+    void keep(Cluster started) {
+        cluster = started;
+    }
+
+    private EntityRef<String> ann() {
+        return cluster.node(1)
+                .coordination()
+                .entities(EntityType.of("account", String.class, 1, behavior))
+                .entity("ann");
+    }
+
+    private void tell(String... messages) {
+        for (String message : messages) {
+            ann().tell(message);
+            cluster.time().advance(SECOND.multipliedBy(2));
+        }
+    }
+
+    private void settle() {
+        cluster.time().advance(SECOND.multipliedBy(40));
+    }
+
+    /** A message "set X" sets the reminder to X. The work of "bill" and "go" fails once. */
+    private void handle(EntityContext entity, String message) {
+        handled.add(message);
+        boolean isFirst = Collections.frequency(handled, message) == 1;
+        if (message.equals("throw")) {
+            throw new IllegalStateException("as the test wants");
+        } else if (message.equals("hang")) {
+            entity.confirmAfter(new CompletableFuture<>());
+        } else if (isFirst && List.of("bill", "go").contains(message)) {
+            entity.confirmAfter(CompletableFuture.failedStage(new IllegalStateException("as the test wants")));
+        }
+        if (message.startsWith("set ") || message.equals("bill")) {
+            entity.remind("r", SECOND, message.equals("bill") ? "next" : message.substring(4));
+        }
+    }
+
+    private Behavior<String> ready(EntityContext entity) {
+        return Behaviors.receiveMessage(message -> {
+            handle(entity, message);
+            return Behaviors.same();
+        });
+    }
+
+    /** Stashes until a message that begins with "open". It takes "now X" as X at once. */
+    private Behavior<String> loading(EntityContext entity, Behavior<String> next) {
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> {
+                    if (message.equals("open and set")) {
+                        entity.remind("r", SECOND, "next");
+                    }
+                    if (message.startsWith("open")) {
+                        return Guards.unstashAll(stash, next);
+                    } else if (message.startsWith("now ")) {
+                        handle(entity, message.substring(4));
+                    } else {
+                        stash.stash(message);
+                    }
+                    return Behaviors.same();
+                }));
+    }
+
+    /** Does the same by its effects until "go" or "open", and writes before each message. */
+    private final class Gate extends EventSourcedBehavior<String, Integer, Integer> {
+
+        private final EntityContext entity;
+        private boolean isOpen;
+
+        Gate(EntityContext entity, boolean isOpen) {
+            super(PersistenceId.ofUniqueId("stashed-work"));
+            this.entity = entity;
+            this.isOpen = isOpen;
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<String, Integer, Integer> commandHandler() {
+            return (_, command) -> {
+                if (command.startsWith("now ")) {
+                    return Effect().none().thenRun(() -> handle(entity, command.substring(4)));
+                } else if (List.of("go", "open").contains(command)) {
+                    isOpen = true;
+                    return Effect()
+                            .persist(1)
+                            .thenRun(() -> handle(entity, command))
+                            .thenUnstashAll();
+                }
+                return isOpen
+                        ? Effect().persist(1).thenRun(() -> handle(entity, command))
+                        : Effect().stash();
+            };
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return Integer::sum;
+        }
+    }
+
+    @Test
+    void aReplacedReminderDoesNotEndTheChainOfTheNewOne() {
+        behavior = entity -> loading(entity, ready(entity));
+        tell("now set set stale", "now set open and set");
+        settle();
+
+        assertThat(handled).containsOnlyOnce("set stale", "next").doesNotContain("stale");
+    }
+
+    @Test
+    void aReminderThatAStashedTellSetsStaysIfTheWorkOfItsTriggerFails() {
+        tell("set later", "now set go");
+        settle();
+
+        assertThat(handled).containsOnlyOnce("later");
+    }
+
+    @Test
+    void aMessageThatUnstashesAfterItsWriteDoesNotWaitForTheWorkOfOthers() {
+        tell("hang");
+        cluster.await(ann().send("open"));
+        cluster.await(ann().send("next"));
+        settle();
+
+        assertThat(handled).containsExactly("open", "hang", "next");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedWorkIsRepeatedIfItsReminderWentToAnActorThatWasNotReady(boolean isPersistent) {
+        behavior = entity -> loading(
+                entity,
+                isPersistent
+                        ? new Gate(entity, true)
+                        : Behaviors.supervise(ready(entity))
+                                .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)));
+        tell(isPersistent ? "first" : "throw", "now set bill", "last", "open", "after");
+        settle();
+
+        assertThat(handled).containsSubsequence("bill", "last", "after").containsSubsequence("bill", "bill", "next");
+        assertThat(handled).containsOnlyOnce("last", "next");
+    }
+}
