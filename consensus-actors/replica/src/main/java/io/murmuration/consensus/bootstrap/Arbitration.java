@@ -570,8 +570,11 @@ public final class Arbitration implements Permit {
             next.beganMicros = wallMicros;
             next.backup = backup == null ? next.backup : backup;
             next.isWhole = next.state == State.FORMING && loss.isEmpty();
-            if (next.state == State.FORMING) {
-                next.beginsWith(backup, calls.record());
+            // A backup may lack writes of groups, and still have all of the store.
+            ClusterRecord former = calls.record();
+            boolean hasStore = former != null && former.isWhole && Objects.equals(backup, former.backup);
+            if (next.state == State.FORMING && !next.isWhole && !hasStore) {
+                next.rollbacks = next.rollbacks.and(next.aliveMicros, wallMicros);
             }
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
             notBuilt = "";

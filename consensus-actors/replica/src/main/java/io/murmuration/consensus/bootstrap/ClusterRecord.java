@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
@@ -39,9 +38,6 @@ public final class ClusterRecord {
 
     private static final String FORMAT = "murmuration-record 1";
     private static final int FORMERS = 100;
-
-    /** The age of a cluster that the record does not list. */
-    private static final int FOREIGN = Integer.MAX_VALUE;
 
     /** Lasts through all generations. */
     long store;
@@ -93,9 +89,6 @@ public final class ClusterRecord {
 
     Rollbacks rollbacks = Rollbacks.NONE;
 
-    /** The last cluster that a person has given up for another backup; 0 for none. */
-    long givenUp;
-
     final List<Long> formers = new ArrayList<>();
     final List<Address> voters = new ArrayList<>();
     final SortedMap<String, Survivor> survivors = new TreeMap<>();
@@ -117,54 +110,10 @@ public final class ClusterRecord {
             next.backup = former.backup;
             next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
-            next.givenUp = former.givenUp;
             next.formers.add(former.cluster);
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
         return next;
-    }
-
-    /**
-     * Notes that this cluster, which follows that record, begins with a backup.
-     *
-     * @param from null for an empty store
-     */
-    void beginsWith(@Nullable Saved from, @Nullable ClusterRecord former) {
-        boolean isChosen = former != null && !Objects.equals(from, former.backup);
-        if (former != null && isChosen && former.isGivenUpFor(from)) {
-            givenUp = former.cluster;
-        }
-        // A backup may lack writes of groups, and still have all of the store.
-        if (!isWhole && (former == null || !former.isWhole || isChosen)) {
-            rollbacks = rollbacks.and(aliveMicros, beganMicros);
-        }
-    }
-
-    /** Returns whether only a person leads from this cluster to a backup that it does not name. */
-    private boolean isGivenUpFor(@Nullable Saved other) {
-        if (state == State.CLOSED || other == null || precedesChoice(other.cluster())) {
-            return true;
-        } else if (backup == null) {
-            // The first record of a cluster of milestone 4 does not know the origin of that.
-            return beganMicros != 0 && ageOf(other.cluster()) == FOREIGN;
-        } else if (other.cluster() != backup.cluster()) {
-            return ageOf(other.cluster()) >= ageOf(backup.cluster());
-        }
-        return other.term() != backup.term() ? other.term() < backup.term() : other.index() < backup.index();
-    }
-
-    /** Returns how many clusters have followed that one. */
-    private int ageOf(long other) {
-        return other == cluster ? 0 : formers.contains(other) ? 1 + formers.indexOf(other) : FOREIGN;
-    }
-
-    private boolean precedesChoice(long other) {
-        return givenUp != 0 && ageOf(other) >= ageOf(givenUp);
-    }
-
-    /** Returns whether a newer backup of that cluster replaces one that a person has chosen. */
-    public boolean isSecondChoice(long of) {
-        return backup != null && precedesChoice(backup.cluster()) && precedesChoice(of);
     }
 
     public long cluster() {
@@ -224,7 +173,7 @@ public final class ClusterRecord {
      */
     public List<Long> clustersWithLogs() {
         List<Long> all = new ArrayList<>(List.of(cluster));
-        formers.stream().limit(2).takeWhile(each -> each != givenUp).forEach(all::add);
+        all.addAll(formers.subList(0, Math.min(2, formers.size())));
         int writer = backup == null ? -1 : all.indexOf(backup.cluster());
         return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
     }
@@ -321,9 +270,6 @@ public final class ClusterRecord {
             lines.add("rolled-back " + rollbacks.formerMicros() + " " + rollbacks.aliveMicros() + " "
                     + rollbacks.lastMicros());
         }
-        if (givenUp != 0) {
-            lines.add("given-up " + Long.toHexString(givenUp));
-        }
         formers.forEach(each -> lines.add("former " + Long.toHexString(each)));
         voters.forEach(each -> lines.add("voter " + each));
         survivors.forEach((group, each) ->
@@ -380,7 +326,6 @@ public final class ClusterRecord {
             case "loss" -> loss = line.substring(words[0].length()).strip();
             case "alive" -> aliveMicros = number(words[1]);
             case "rolled-back" -> rollbacks = new Rollbacks(number(words[1]), number(words[2]), number(words[3]));
-            case "given-up" -> givenUp = id(words[1]);
             case "former" -> formers.add(id(words[1]));
             case "voter" -> voters.add(Address.parse(words[1]));
             case "survivor" -> survivors.put(words[1], new Survivor(id(words[2]), number(words[3])));

@@ -145,8 +145,8 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
             case Request.Query query -> query(origin, query, arrivedNanos);
             case Request.KeepAlive keepAlive -> {
                 sessions.heard(keepAlive, arrivedNanos);
-                // A deposed leader must not confirm a renewal: its successor knows nothing of it, and
-                // would expire the session while the client relies on it (S-7).
+                // A deposed leader must not confirm a renewal: its successor knows nothing of it,
+                // and would expire the session while the client relies on it (S-7).
                 reads.take(origin, keepAlive, false);
             }
             case Request.DescribeSession _, Request.ListSessions _, Request.CopyState _ ->

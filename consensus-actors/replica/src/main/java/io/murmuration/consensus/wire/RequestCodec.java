@@ -55,7 +55,7 @@ final class RequestCodec {
             case Command command -> {
                 out.i8(command.session());
                 out.i8(command.sequence());
-                // Older releases refuse a negative number, where they would overlook a further field.
+                // Older releases refuse a negative number, but would overlook a further field.
                 out.i8(command.inOrder() ? ~command.ackedBelow() : command.ackedBelow());
                 out.bytes(command.command());
             }

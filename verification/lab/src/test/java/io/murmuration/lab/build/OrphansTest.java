@@ -37,7 +37,7 @@ class OrphansTest {
         Files.copy(Programs.top().resolve("murmuration"), programs.resolve("murmuration"));
         Path library = Files.createDirectories(folder.resolve("lib"));
         Files.createFile(library.resolve("murmuration.jar"));
-        Files.createFile(library.resolve("classes-17.jsa"));
+        Files.createFile(library.resolve("classes-25.jsa"));
         Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
         Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
         Files.writeString(java, NODE);

@@ -29,7 +29,7 @@ class LauncherTest {
     void build() throws IOException {
         Path app = Files.createDirectories(top.resolve("tooling/agent/target/launcher/app"));
         Files.writeString(app.resolve("murmuration.jar"), "");
-        Files.writeString(app.resolve("classes-17.jsa"), "");
+        Files.writeString(app.resolve("classes-25.jsa"), "");
         Files.writeString(app.resolveSibling("stamp"), "");
         Files.copy(Path.of(System.getProperty("murmuration.root", "../.."), "murmuration"), top.resolve("murmuration"));
         java = Files.createDirectories(top.resolve("jdk/bin")).resolve("java");
@@ -89,6 +89,13 @@ class LauncherTest {
     }
 
     @Test
+    void anOlderJavaIsNotStarted() throws Exception {
+        Files.writeString(top.resolve("jdk/release"), "JAVA_VERSION=\"21.0.8\"\n");
+
+        assertThat(localeWith(Map.of())).isEmpty();
+    }
+
+    @Test
     void theLocaleOfTheUserStays() throws Exception {
         assertThat(localeWith(Map.of("LANG", "de_DE.UTF-8"))).isEqualTo(", before ''");
         assertThat(localeWith(Map.of("LC_ALL", "de_DE.ISO-8859-1"))).isEqualTo("de_DE.ISO-8859-1, before ''");
@@ -121,7 +128,7 @@ class LauncherTest {
 
     @Test
     void anArchiveThatCouldNotBeWrittenIsTriedAgainADayLaterWithoutAWord() throws Exception {
-        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-17.jsa");
+        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-25.jsa");
         Path trained = training("kill -9 $$");
         Files.delete(archive);
         for (int i = 0; i < 2; i++) {
@@ -138,7 +145,7 @@ class LauncherTest {
     void noMethodWaitsForACompilerWhenTheArchiveIsWritten() throws Exception {
         Path arguments = top.resolve("of-training");
         training("echo \"$*\" >" + arguments);
-        Files.delete(top.resolve("tooling/agent/target/launcher/app/classes-17.jsa"));
+        Files.delete(top.resolve("tooling/agent/target/launcher/app/classes-25.jsa"));
 
         errors();
 
@@ -147,7 +154,7 @@ class LauncherTest {
 
     @Test
     void anArchiveThatAnotherCommandHasWrittenMeanwhileStaysWhole() throws Exception {
-        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-17.jsa");
+        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-25.jsa");
         training("echo classes >" + archive + "; kill -9 $$");
         Files.delete(archive);
 
@@ -159,7 +166,7 @@ class LauncherTest {
     @Test
     void aBusyMachineWritesTheArchiveWhenItIsIdleAgain() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/loadavg")), "the system does not say how busy it is");
-        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-17.jsa");
+        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-25.jsa");
         Path trained = training("kill -9 $$");
         Files.delete(archive);
         processors(-1);
@@ -176,7 +183,7 @@ class LauncherTest {
     @Test
     void aMachineThatBecomesBusyMeanwhileTriesAgainWhenItIsIdle() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/loadavg")), "the system does not say how busy it is");
-        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-17.jsa");
+        Path archive = top.resolve("tooling/agent/target/launcher/app/classes-25.jsa");
         Path getconf = top.resolve("bin/getconf");
         Path busy = top.resolve("busy");
         install("sleep", "until [ -e " + busy + " ]; do /bin/sleep 0.01; done");
@@ -244,8 +251,8 @@ class LauncherTest {
 
     @Test
     void aNodeWithEtcdHasAnArchiveOfItsOwn() throws Exception {
-        Files.writeString(top.resolve("tooling/agent/target/launcher/app/classes-etcd-17.jsa"), "classes");
-        assertThat(argumentsOfJava("node --etcd 127.0.0.1:2379")).contains("/classes-etcd-17.jsa ");
+        Files.writeString(top.resolve("tooling/agent/target/launcher/app/classes-etcd-25.jsa"), "classes");
+        assertThat(argumentsOfJava("node --etcd 127.0.0.1:2379")).contains("/classes-etcd-25.jsa ");
         assertThat(argumentsOfJava("node")).doesNotContain("classes-etcd");
     }
 
@@ -267,7 +274,7 @@ class LauncherTest {
     @Test
     void aTerminalShowsWhyTheFirstCommandTakesLonger() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/script")), "there is no program that opens a terminal");
-        Files.delete(top.resolve("tooling/agent/target/launcher/app/classes-17.jsa"));
+        Files.delete(top.resolve("tooling/agent/target/launcher/app/classes-25.jsa"));
 
         assertThat(terminal()).contains("murmuration: preparing faster starts");
         assertThat(terminal()).doesNotContain("preparing");

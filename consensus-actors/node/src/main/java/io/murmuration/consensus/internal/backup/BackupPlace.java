@@ -20,7 +20,7 @@ public interface BackupPlace {
      */
     record Wanted(long cluster, String group, Parking.Log end, Set<String> searched) {}
 
-    /** Returns the time of the newest backup. */
+    /** Returns the time of the backup from which the schedule continues; none to begin at once. */
     Optional<Instant> newest() throws IOException;
 
     /** Returns whether a whole backup of this very state is there, so that none is written. */

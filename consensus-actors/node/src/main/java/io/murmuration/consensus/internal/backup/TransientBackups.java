@@ -141,7 +141,7 @@ public final class TransientBackups {
     /**
      * Returns the backup that has most of the store, after reading and checking all of it. One that
      * is newer than the record's counts only if the record's cluster has written it, one whose
-     * replica that continues, or a later one of milestone 4, or if a person has put it back.
+     * replica that continues, or a later one of milestone 4.
      *
      * @param record null if there is none
      * @return empty if there is no backup
@@ -273,8 +273,11 @@ public final class TransientBackups {
             // The replica may have had more than the backup whose name its claim has kept.
             Saved recorded = record.backup();
             boolean isOutdated = recorded != null && ClusterIdLineage.continues(recorded.cluster(), cluster);
-            boolean isContinued = ClusterIdLineage.continues(record.cluster(), cluster) && !isOutdated;
-            return isContinued || record.isSecondChoice(cluster) ? summary : null;
+            if (ClusterIdLineage.continues(record.cluster(), cluster) && !isOutdated) {
+                return summary;
+            }
+            LOG.warn("a backup is left out, as a later cluster has begun without it: file={}", name);
+            return null;
         }
         // The first record of a cluster of milestone 4 names no backup, and no former cluster.
         boolean isOrigin = record.backup() == null && clusters().follows(record.cluster(), cluster);

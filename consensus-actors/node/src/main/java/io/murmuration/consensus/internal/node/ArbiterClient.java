@@ -262,7 +262,7 @@ final class ArbiterClient implements ArbiterCalls {
 
             @Override
             public Optional<Instant> newest() throws IOException {
-                return backups.newest();
+                return storage.owesBackup() ? Optional.empty() : backups.newest();
             }
 
             @Override
@@ -293,6 +293,7 @@ final class ArbiterClient implements ArbiterCalls {
                 }
                 backups.refuseIfForeign(backup, recorded());
                 Written written = backups.save(backup, bytes -> {});
+                storage.backedUp();
                 boolean replaces =
                         isAwaited() && missing.containsAll(backup.head().missing());
                 missing = backup.head().missing();

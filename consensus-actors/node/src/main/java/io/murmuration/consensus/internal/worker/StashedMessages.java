@@ -284,8 +284,8 @@ final class StashedMessages {
     }
 
     /**
-     * The behavior has named work that confirms its message, which may be one from a stash. Any that
-     * has left its stash without a guard may be that message.
+     * The behavior has named work that confirms its message, which may be one from a stash. Any
+     * that has left its stash without a guard may be that message.
      */
     void confirmAfter(CompletionStage<?> work) {
         for (Waiting each : all) {
