@@ -25,7 +25,7 @@
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-maven-plugin</artifactId><version>${kotlin.version}</version>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
           <args><arg>-Werror</arg></args>
         </configuration>
         <executions><execution><id>compile</id><goals><goal>compile</goal></goals></execution></executions>
