@@ -335,15 +335,17 @@ class MurmurationCacheManagerTest {
         CacheManager manager = second.getBean(CacheManager.class);
         CyclicBarrier together = new CyclicBarrier(3);
         int keys = 500;
-        List<CompletableFuture<Integer>> callers = Stream.generate(() -> CompletableFuture.supplyAsync(() -> {
-                    int wins = 0;
-                    for (int key = 0; key < keys; key++) {
-                        Cache cache = manager.getCache("claims");
-                        meet(together);
-                        wins += cache.putIfAbsent(key, "claimed") == null ? 1 : 0;
-                    }
-                    return wins;
-                }))
+        List<CompletableFuture<Integer>> callers = Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> {
+                            int wins = 0;
+                            for (int key = 0; key < keys; key++) {
+                                Cache cache = manager.getCache("claims");
+                                meet(together);
+                                wins += cache.putIfAbsent(key, "claimed") == null ? 1 : 0;
+                            }
+                            return wins;
+                        },
+                        Thread::startVirtualThread))
                 .limit(together.getParties())
                 .toList();
 

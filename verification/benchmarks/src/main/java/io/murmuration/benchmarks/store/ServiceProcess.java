@@ -58,7 +58,7 @@ final class ServiceProcess {
 
     private String expect(String first) throws IOException {
         String line = new CompletableFuture<String>()
-                .completeAsync(this::nextLine)
+                .completeAsync(this::nextLine, Thread.ofPlatform().daemon()::start)
                 .completeOnTimeout("nothing for " + PATIENCE.toSeconds() + " s", PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .join();
         if (!line.startsWith(first)) {
