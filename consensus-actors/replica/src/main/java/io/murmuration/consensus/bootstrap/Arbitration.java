@@ -349,8 +349,17 @@ public final class Arbitration implements Permit {
     }
 
     @Override
-    public int votersForCommands() {
-        return calls.isForming(seen.cluster()) ? Integer.MAX_VALUE : 0;
+    public String whyNoCommands() {
+        return calls.whyForming(seen.cluster(), settings.firstVoters());
+    }
+
+    private boolean isForming() {
+        return calls.isForming(seen.cluster());
+    }
+
+    /** Returns whether commands wait until the leader has stored a backup. */
+    public boolean owesBackup() {
+        return calls.owesBackup(seen.cluster());
     }
 
     @Override
@@ -367,7 +376,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether to call {@link #look} again within 100 ms; otherwise 500 ms are enough. */
     public boolean isUnsettled() {
-        return phase != Phase.SERVING || survival.missesVoter() || votersForCommands() > 0 || fileTest.isAwaited();
+        return phase != Phase.SERVING || survival.missesVoter() || isForming() || fileTest.isAwaited();
     }
 
     /** Takes what the node knows now, and does what is due. */
@@ -505,6 +514,12 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
+    /** A backup has failed. Returns whether commands therefore wait for none any longer. */
+    public boolean notSaved() {
+        // The next try may work if this one has only met an outage.
+        return owesBackup() && calls.problem().isEmpty() && renewal != null && renewal.backupFailed();
+    }
+
     /** Returns whether {@link #close} can end the cluster. An older one has no record. */
     public boolean canClose(Saved backup) {
         ClusterRecord record = calls.record();
@@ -566,16 +581,7 @@ public final class Arbitration implements Permit {
         ClusterRecord next = Objects.requireNonNull(claimed);
         if (phase == Phase.BUILDING) {
             next.state = isFromReplica ? State.OPEN : next.state;
-            next.loss = loss;
-            next.beganMicros = wallMicros;
-            next.backup = backup == null ? next.backup : backup;
-            next.isWhole = next.state == State.FORMING && loss.isEmpty();
-            // A backup may lack writes of groups, and still have all of the store.
-            ClusterRecord former = calls.record();
-            boolean hasStore = former != null && former.isWhole && Objects.equals(backup, former.backup);
-            if (next.state == State.FORMING && !next.isWhole && !hasStore) {
-                next.rollbacks = next.rollbacks.and(next.aliveMicros, wallMicros);
-            }
+            next.begin(backup, loss, wallMicros, calls.record());
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
             notBuilt = "";
             phase = Phase.CLAIMING;
@@ -625,10 +631,10 @@ public final class Arbitration implements Permit {
     private long intervalNanos() {
         ClusterRecord record = calls.record();
         long usual = record == null ? RENEW_NANOS : Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
-        if (phase == Phase.SERVING && seen.hearsLeader() && votersForCommands() == 0) {
+        if (phase == Phase.SERVING && seen.hearsLeader() && !isForming()) {
             return usual;
         }
-        return Math.min(usual, votersForCommands() > 0 ? SECOND / 5 : SECOND);
+        return Math.min(usual, isForming() ? SECOND / 5 : SECOND);
     }
 
     /** An outage stops no restart, unless the files need the record to be of any use. */
@@ -725,8 +731,8 @@ public final class Arbitration implements Permit {
                     return why;
                 }
             }
-            if (votersForCommands() > 0) {
-                return "the new cluster takes no writes before it has " + settings.firstVoters() + " voters";
+            if (isForming()) {
+                return whyNoCommands();
             }
         }
         if (!hasTested) {
@@ -857,13 +863,14 @@ public final class Arbitration implements Permit {
         }
     }
 
-    private void build(boolean fromReplica, boolean keepsId) {
+    private void build(boolean fromReplica, boolean isRestored) {
         ClusterRecord former = calls.record();
         long drawn = random.nextLong(1, Long.MAX_VALUE);
         // Clients follow a cluster whose id continues that of their own.
         long continued = former == null ? drawn : ClusterIdLineage.successorOf(former.cluster, drawn);
-        ClusterRecord next = first(former, keepsId ? seen.cluster() : fromReplica ? continued : drawn);
+        ClusterRecord next = first(former, isRestored ? seen.cluster() : fromReplica ? continued : drawn);
         next.state = fromReplica ? State.OPEN : State.FORMING;
+        next.owesBackup = isRestored;
         claimed = next;
         Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
         note = new GenerationNote(
@@ -916,6 +923,7 @@ public final class Arbitration implements Permit {
         if (claimed == null) {
             claimed = first(record, own.cluster());
             claimed.loss = "a claim that a restart has interrupted";
+            claimed.owesBackup = true; // It may be that of a restore.
         }
         if (calls.mayCall(now)) {
             calls.swap(claimed.copy(), now);

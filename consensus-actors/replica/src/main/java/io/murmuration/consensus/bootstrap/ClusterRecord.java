@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
@@ -51,6 +52,13 @@ public final class ClusterRecord {
 
     /** Whether its writer knew of no confirmed swap that has opened the cluster. */
     boolean isOpening;
+
+    /**
+     * Whether the cluster may have gone back, and waits for its first backup (A-10). Nothing shows
+     * whether a person has chosen its state. Only that backup outranks the logs and backups which
+     * it has left behind, so a crash before it would undo the choice.
+     */
+    boolean owesBackup;
 
     /** When the cluster was claimed, by the wall clock of its claimant; 0 if it never was. */
     long beganMicros;
@@ -116,6 +124,24 @@ public final class ClusterRecord {
         return next;
     }
 
+    /**
+     * Notes what the cluster of this claim begins with.
+     *
+     * @param from null for a replica or an empty store
+     */
+    void begin(@Nullable Saved from, String lost, long wallMicros, @Nullable ClusterRecord former) {
+        loss = lost;
+        beganMicros = wallMicros;
+        backup = from == null ? backup : from;
+        isWhole = state == State.FORMING && lost.isEmpty();
+        // A backup may lack writes of groups, and still have all of the store.
+        boolean hasStore = lost.isEmpty() || (former != null && former.isWhole && Objects.equals(from, former.backup));
+        owesBackup |= from != null && !hasStore;
+        if (state == State.FORMING && !hasStore) {
+            rollbacks = rollbacks.and(aliveMicros, wallMicros);
+        }
+    }
+
     public long cluster() {
         return cluster;
     }
@@ -176,6 +202,11 @@ public final class ClusterRecord {
         all.addAll(formers.subList(0, Math.min(2, formers.size())));
         int writer = backup == null ? -1 : all.indexOf(backup.cluster());
         return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
+    }
+
+    /** Returns whether the cluster has to wait for its first voters or its first backup. */
+    boolean holdsCommands() {
+        return state == State.FORMING || (state == State.OPEN && owesBackup);
     }
 
     /** Returns whether the cluster had committed more than a backup of it has. */
@@ -246,6 +277,9 @@ public final class ClusterRecord {
         if (isOpening) {
             lines.add("opening");
         }
+        if (owesBackup) {
+            lines.add("owes-backup");
+        }
         lines.add("began " + beganMicros);
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
@@ -311,6 +345,7 @@ public final class ClusterRecord {
             case "cluster" -> cluster = id(words[1]);
             case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
             case "opening" -> isOpening = true;
+            case "owes-backup" -> owesBackup = true;
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
             case "tested" -> testedIndex = number(words[1]);

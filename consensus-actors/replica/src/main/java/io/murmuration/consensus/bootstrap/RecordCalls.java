@@ -197,6 +197,24 @@ final class RecordCalls {
         return forming != null && forming.cluster == cluster;
     }
 
+    /** Returns whether the record may still say that this cluster waits for its first backup. */
+    boolean owesBackup(long cluster) {
+        return forming != null && forming.cluster == cluster && forming.owesBackup;
+    }
+
+    /** Returns for what this cluster waits before it takes a command; empty if for nothing. */
+    String whyForming(long cluster, int firstVoters) {
+        if (forming == null || forming.cluster != cluster) {
+            return "";
+        } else if (forming.owesBackup) {
+            return "the new cluster takes no writes before its leader has stored a backup in the arbiter";
+        }
+        return forming.state == State.FORMING
+                ? "the new cluster takes no writes before it has " + firstVoters
+                        + " voters: start as many instances as expect says"
+                : "the new cluster takes no writes before its leader has renewed the record in the arbiter";
+    }
+
     /** Returns whether some node seems to have a permit. Only readiness may rest on this. */
     boolean seemsRenewed(long cluster, long now) {
         return renewed.covers(cluster, now);
@@ -328,7 +346,7 @@ final class RecordCalls {
         answeredNanos = now;
         ClusterRecord last = forming;
         if (found != null && (last == null || found.store != last.store || found.generation >= last.generation)) {
-            forming = found.state == State.FORMING || (found.isOpening && !isConfirmed) ? found : null;
+            forming = found.holdsCommands() || (found.isOpening && !isConfirmed) ? found : null;
         }
     }
 }

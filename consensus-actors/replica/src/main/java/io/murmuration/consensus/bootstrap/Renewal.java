@@ -9,16 +9,20 @@ import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.QuietTimes;
 import org.jspecify.annotations.Nullable;
 
-/** What the leader of the store writes into the record, in one term. */
+/** What the leader of the store writes into the record, in one term. */
 final class Renewal {
 
     private static final long ROUND_NANOS = 2 * RecordCalls.SECOND;
+
+    /** A store that is too large for its arbiter must take the commands that shrink it. */
+    private static final int FIRST_BACKUP_TRIES = 3;
 
     private final Arbitration.Settings settings;
     private final long process;
     private final long term;
     private boolean hasWritten;
     private boolean hasOpened;
+    private int failedBackups;
     private long writtenNanos;
     private long roundNanos;
 
@@ -55,6 +59,11 @@ final class Renewal {
         testedIndex = index;
     }
 
+    /** Returns whether the cluster waits no longer for its first backup from now on. */
+    boolean backupFailed() {
+        return ++failedBackups == FIRST_BACKUP_TRIES;
+    }
+
     boolean covers(QuietTimes reliance) {
         asked = asked.max(reliance);
         return recorded.covers(reliance);
@@ -64,7 +73,8 @@ final class Renewal {
     boolean isUrgent(ClusterRecord record, ReplicaFacts store) {
         return !hasWritten
                 || !recorded.covers(asked)
-                || opens(record, store)
+                || record.owesBackup != owesBackup(record)
+                || hasGrown(record, store)
                 || record.isOpening
                 || record.testedIndex < testedIndex;
     }
@@ -89,8 +99,14 @@ final class Renewal {
         return now - writtenNanos >= intervalNanos;
     }
 
-    private boolean opens(ClusterRecord record, ReplicaFacts store) {
-        return record.state == State.FORMING && store.voters().size() >= settings.firstVoters();
+    private boolean owesBackup(ClusterRecord record) {
+        return record.owesBackup && failedBackups < FIRST_BACKUP_TRIES;
+    }
+
+    private boolean hasGrown(ClusterRecord record, ReplicaFacts store) {
+        return record.state == State.FORMING
+                && !record.owesBackup
+                && store.voters().size() >= settings.firstVoters();
     }
 
     ClusterRecord next(ClusterRecord record, ReplicaFacts store, Fleet fleet, @Nullable Saved backup, long now) {
@@ -100,11 +116,12 @@ final class Renewal {
         next.testedIndex = testedIndex;
         // A backup may be newer than these facts.
         next.index = Math.max(Math.max(record.index, store.appliedIndex()), backup == null ? 0 : backup.index());
-        if (opens(record, store)) {
+        next.owesBackup = backup == null && owesBackup(record);
+        if (hasGrown(next, store)) {
             next.state = State.OPEN;
             next.isWhole = false;
         }
-        next.isOpening = !hasOpened && (record.isOpening || opens(record, store));
+        next.isOpening = !hasOpened && (record.isOpening || record.holdsCommands()) && !next.holdsCommands();
         next.backup = backup == null ? record.backup : backup;
         next.leaseMillis = settings.leaseMillis();
         // Other nodes may still serve under a longer lease.
@@ -114,7 +131,7 @@ final class Renewal {
         leasedNanos = hasWritten && record.leaseMillis == next.leaseMillis ? leasedNanos : now;
         next.waitMillis = Math.max(next.permitMillis(), hasStood ? 0 : record.waitMillis);
         next.quiet = QuietTimes.LEAST.max(store.reliance()).max(asked).max(askedBefore);
-        if (record.state == State.FORMING) {
+        if (record.holdsCommands()) {
             next.quiet = next.quiet.max(record.quiet);
         }
         recorded = recorded.min(next.quiet);
@@ -132,7 +149,7 @@ final class Renewal {
         if (record.term == term) {
             leasedNanos = hasWritten ? leasedNanos : now;
             hasWritten = true;
-            hasOpened |= record.state == State.OPEN;
+            hasOpened |= !record.holdsCommands();
             writtenNanos = now;
             recorded = record.quiet;
             // By then, the replica counts these commands in its reliance.

@@ -60,12 +60,12 @@ final class CommandPermits {
         boolean mayWait = isOpen
                 ? context.nowNanos() - sinceNanos < PermitGate.MAX_TICKS * context.settings.tickNanos()
                 : context.gate.mayWait();
-        Refusal tooFew = tooFewVoters();
+        Refusal tooEarly = tooEarly();
         int passing = 0;
         for (int i = 0; i < queue.count(); i++) {
             Request request = CommandHandler.innerOf(queue.request(i));
-            if (isOpen && tooFew != null && request instanceof Command command && !keepsGroup(command)) {
-                context.refuse(queue.origin(i), queue.request(i).id(), tooFew);
+            if (isOpen && tooEarly != null && request instanceof Command command && !keepsGroup(command)) {
+                context.refuse(queue.origin(i), queue.request(i).id(), tooEarly);
             } else if (isOpen ? passes(request) : needsNoPermit(request)) {
                 queue.copy(i, passing++, 0);
             } else if (mayWait) {
@@ -93,15 +93,9 @@ final class CommandPermits {
         return context.state.machine().keepsGroup(ByteBuffer.wrap(command.command()));
     }
 
-    private @Nullable Refusal tooFewVoters() {
-        int needed = isStore ? context.gate.permit().votersForCommands() : 0;
-        int voters = context.raft().configuration().voters().size();
-        return voters >= needed
-                ? null
-                : Refusal.notPermitted(
-                        Outcome.NOT_DONE,
-                        "a new cluster takes commands once it has had its first voters, and it has " + voters
-                                + ": start as many instances as expect says");
+    private @Nullable Refusal tooEarly() {
+        String why = isStore ? context.gate.permit().whyNoCommands() : "";
+        return why.isEmpty() ? null : Refusal.notPermitted(Outcome.NOT_DONE, why);
     }
 
     private boolean passes(Request request) {

@@ -30,9 +30,9 @@ public interface Permit {
         return "";
     }
 
-    /** Returns how many voters the store needs before it takes a command of a client. */
-    default int votersForCommands() {
-        return 0;
+    /** Returns why a new cluster's store takes no command of a client yet; empty if it does. */
+    default String whyNoCommands() {
+        return "";
     }
 
     /**

@@ -259,8 +259,8 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     @Override
-    public int votersForCommands() {
-        return isUnfit ? 0 : core.votersForCommands();
+    public String whyNoCommands() {
+        return isUnfit ? "" : core.whyNoCommands();
     }
 
     @Override
@@ -470,6 +470,16 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
             backup.deleteSurplus();
         } else {
             pass((own, now) -> own.saved(backup.saved(), now));
+        }
+    }
+
+    void notSaved() {
+        if (core.notSaved()) {
+            process.log(
+                    Level.WARN,
+                    "the new cluster takes writes although its first backup keeps failing, so a crash can undo a"
+                            + " restore or the choice of a backup");
+            lookSoon();
         }
     }
 

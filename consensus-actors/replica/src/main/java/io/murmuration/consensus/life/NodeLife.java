@@ -354,6 +354,11 @@ public final class NodeLife {
         Objects.requireNonNull(generations).saved(backup);
     }
 
+    /** A scheduled backup to its arbiter has failed. */
+    public void notSaved() {
+        Objects.requireNonNull(generations).notSaved();
+    }
+
     /** Returns why the record forbids a person's recovery now; empty if it does not. */
     public String whyNotRecover() {
         return generations == null ? "" : generations.whyNotRecover();

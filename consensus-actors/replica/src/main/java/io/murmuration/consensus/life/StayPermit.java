@@ -60,8 +60,8 @@ final class StayPermit implements Permit {
     }
 
     @Override
-    public int votersForCommands() {
-        return ofRecord.votersForCommands();
+    public String whyNoCommands() {
+        return ofRecord.whyNoCommands();
     }
 
     @Override

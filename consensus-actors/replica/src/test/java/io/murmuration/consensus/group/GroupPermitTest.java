@@ -24,7 +24,7 @@ class GroupPermitTest {
     private final Cluster cluster = new Cluster(3);
     private final Node leader = cluster.leader();
     private String why = "";
-    private int voters;
+    private String whyNoCommands = "";
     private QuietTimes recorded = QuietTimes.NONE;
 
     GroupPermitTest() {
@@ -37,8 +37,8 @@ class GroupPermitTest {
                     }
 
                     @Override
-                    public int votersForCommands() {
-                        return voters;
+                    public String whyNoCommands() {
+                        return whyNoCommands;
                     }
 
                     @Override
@@ -155,16 +155,16 @@ class GroupPermitTest {
     }
 
     @Test
-    void tooFewVotersHoldUpOnlyCommands() {
-        voters = 4;
+    void aNewClusterHoldsUpOnlyCommands() {
+        whyNoCommands = "it lacks voters";
 
-        assertRefused(cluster.add(leader, 1), Outcome.NOT_DONE, "has had its first voters, and it has 3");
+        assertRefused(cluster.add(leader, 1), Outcome.NOT_DONE, "it lacks voters");
         assertThat(cluster.open(leader, OTHER, TTL_MILLIS)).isInstanceOf(Response.Done.class);
         assertThat(cluster.keepAlive(leader, OTHER)).isInstanceOf(Response.Renewed.class);
         assertThat(cluster.ask(leader, cluster.query(new ReadMode.Linearizable())))
                 .isInstanceOf(Response.Done.class);
 
-        voters = 3;
+        whyNoCommands = "";
         assertThat(Cluster.number(cluster.add(leader, 1))).isEqualTo(1);
     }
 

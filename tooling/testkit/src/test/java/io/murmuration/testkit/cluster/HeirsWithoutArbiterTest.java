@@ -3,20 +3,17 @@ package io.murmuration.testkit.cluster;
 import static io.murmuration.testkit.cluster.ArbiterTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -242,89 +239,6 @@ class HeirsWithoutArbiterTest {
         }
 
         assertThat(namesIn("folder", ".backup")).containsExactlyInAnyOrderElementsOf(before);
-    }
-
-    private void moveBackupsAwayBut(List<String> kept) throws IOException {
-        for (String name : namesIn("folder", ".backup")) {
-            if (!kept.contains(name)) {
-                Files.move(top.resolve("folder").resolve(name), top.resolve(name));
-            }
-        }
-    }
-
-    /** Returns the backups that a cluster with this value has added. */
-    private List<String> runClusterWith(String value) throws IOException {
-        List<String> before = namesIn("folder", ".backup");
-        Instance only = launch(1, "old").get(0);
-        put(only, value);
-        platform.stop(List.of(only));
-        return namesIn("folder", ".backup").stream()
-                .filter(name -> !before.contains(name))
-                .toList();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aBackupThatIsPutBackCountsOnlyAsASecondChoice(boolean isChosen) throws IOException {
-        List<String> monday = runClusterWith("monday");
-        List<String> tuesday = runClusterWith("tuesday");
-        moveBackupsAwayBut(monday);
-        Instance first = launch(1, "old").get(0);
-        assertThat(read(platform, first)).isEqualTo("monday");
-        platform.crash(List.of(first));
-
-        if (isChosen) {
-            moveBackupsAwayBut(monday);
-        }
-        for (String name : tuesday) {
-            Files.move(top.resolve(name), top.resolve("folder").resolve(name));
-        }
-
-        assertThat(read(platform, platform.start(1).get(0))).isEqualTo(isChosen ? "tuesday" : "monday");
-    }
-
-    @Test
-    void aCrashDoesNotUndoARestore() throws IOException {
-        Path good = top.resolve("folder").resolve(Collections.max(runClusterWith("good")));
-        runClusterWith("bad");
-        MemoryDirectory disk = new MemoryDirectory("restored");
-        try (NodeDirectory directory = disk.open();
-                InputStream file = Files.newInputStream(good)) {
-            Backup.restore(file, directory);
-        }
-
-        Instance restored = platform.launch(disk);
-        platform.pass(A_WHILE.multipliedBy(2));
-        assertThat(read(platform, restored)).isEqualTo("good");
-
-        assertThat(readAfterACrashOfAll()).isEqualTo("good");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStaleDiskDoesNotUndoTheChoiceOfAnOlderBackup(boolean hasCrashed) throws IOException {
-        List<String> good = runClusterWith("good");
-        runClusterWith("bad");
-        Instance second = launch(1, "old").get(0);
-        Instance stale = launch(1, "old").get(0);
-        put(second, "bad");
-        platform.pass(A_WHILE);
-        platform.crash(List.of(stale));
-        platform.pass(A_WHILE.multipliedBy(2));
-        if (hasCrashed) {
-            platform.crash(List.of(second));
-        } else {
-            platform.stop(List.of(second));
-        }
-        moveBackupsAwayBut(good);
-        platform.start(1);
-        platform.pass(Duration.ofSeconds(2));
-        platform.crash(platform.running);
-
-        Instance back = platform.restart(stale);
-        platform.pass(A_WHILE.multipliedBy(2));
-
-        assertThat(read(platform, back)).isEqualTo("good");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class ArbiterLink implements ArbiterCalls {
     long troubleNanos = Long.MIN_VALUE;
 
     boolean hasWorked;
+    boolean owesBackup;
 
     private final Node node;
     private final Deployment world;
@@ -194,6 +195,7 @@ final class ArbiterLink implements ArbiterCalls {
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
         hasWorked = known.hasWorked();
+        owesBackup = known.owesBackup();
         Invariant.NO_FALSE_ALARM.require(
                 world.nowNanos() < misledNanos || !known.problem().startsWith("its record"),
                 () -> node + " says of the arbiter: " + known.problem());
@@ -229,6 +231,9 @@ final class ArbiterLink implements ArbiterCalls {
             save(backupOf(leader.cluster, leader.core.freeze(), false), false, stored -> {
                 if (stored != null) {
                     node.life.saved(stored);
+                } else {
+                    world.judge.backupFailed(leader.cluster);
+                    node.life.notSaved();
                 }
             });
         }

@@ -8,6 +8,8 @@ public enum Invariant implements Guarantee {
     ONE_CLUSTER("only the cluster of the record answers; without one, only the newest, after the end of the others"),
     ONE_HOLDER("no lock has two holders, each by its own clock"),
     ORIGIN_NAMED("the first record of a cluster from a backup names that backup, and lets it wait for its voters"),
+    CHOICE_SAVED(
+            "a cluster that may have gone back acknowledges no write before it has a backup, or three have failed"),
     BACKUP_FIRST("the last backup of a node waits for no log to close, whose disk may hang"),
     FINAL_BACKUP_REPEATED("the last voter waits for an arbiter that is away as long as it would for an heir"),
     HEIR_CAN_SAVE("an instance that stops leaves a backup or its files, unless another has reached the arbiter since"),

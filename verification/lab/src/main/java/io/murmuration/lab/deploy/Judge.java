@@ -68,6 +68,8 @@ final class Judge {
         /** A backup has its writes up to this revision. */
         long backedUp;
 
+        int failedBackups;
+
         /** Its writes after this revision were lost with good reason. */
         long keptUpTo = Long.MAX_VALUE;
 
@@ -409,6 +411,18 @@ final class Judge {
         }
     }
 
+    void backupFailed(long id) {
+        cluster(id).failedBackups++;
+    }
+
+    /** Returns whether a person may have chosen the first state of a cluster with an arbiter. */
+    private boolean mayBeChosen(long id) {
+        Acceptance.Origin origin = cluster(id).founding.origin();
+        return world.plan().hasArbiter()
+                && (recoveries.contains(id)
+                        || (origin != null && !origin.backup().isEmpty() && !origin.isFinal()));
+    }
+
     void tookFileOf(Pod pod) {
         fileNanos.put(pod.name, world.nowNanos());
     }
@@ -464,6 +478,9 @@ final class Judge {
         if (cluster != newest && cluster(cluster).wasUnguarded) {
             return;
         }
+        Invariant.CHOICE_SAVED.require(
+                !mayBeChosen(cluster) || cluster(cluster).backedUp > 0 || cluster(cluster).failedBackups >= 3,
+                () -> "cluster " + shown(cluster) + " has acknowledged " + write.key() + " without a backup");
         Invariant.TOKENS_RISE.require(
                 revision > write.floor() && tokens.add(revision),
                 () -> "cluster " + shown(cluster) + " gave " + revision + " after " + write.floor());

@@ -44,6 +44,7 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
     private static final long TICK = 50 * DeployPlan.MILLI;
     private static final long PILOT_TICKS = AutopilotCore.TICK.toNanos() / TICK;
     private static final long BACKUP_TICKS = 10 * DeployPlan.SECOND / TICK;
+    private static final long OWED_BACKUP_TICKS = 2 * DeployPlan.SECOND / TICK;
 
     final long cluster;
     final ReplicaAddress self;
@@ -106,8 +107,8 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
         if (++ticks % PILOT_TICKS == 0) {
             pilot.tick(node.now());
         }
-        if (ticks % BACKUP_TICKS == 0
-                && node.arbiter != null
+        if (node.arbiter != null
+                && ticks % (node.arbiter.owesBackup ? OWED_BACKUP_TICKS : BACKUP_TICKS) == 0
                 && pilot.leads()
                 && node.life.state() != NodeLife.State.STOPPED) {
             node.arbiter.backUp(this);

@@ -202,7 +202,7 @@ final class TroubledNode implements ManagedNode {
         @Override
         public Optional<ArbiterWatch.Status> arbiter() {
             return Optional.of(new ArbiterWatch.Status(
-                    "/mnt/backups", 2, 30_000, "it is away", "a backup", false, false, Instant.EPOCH));
+                    "/mnt/backups", 2, 30_000, "it is away", "a backup", "", false, Instant.EPOCH));
         }
 
         @Override

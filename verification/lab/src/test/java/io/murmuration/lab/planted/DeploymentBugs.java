@@ -78,6 +78,12 @@ final class DeploymentBugs {
             Bug.of("arbiter", "a claim from a backup goes on after a restart")
                     .at("bootstrap.Arbitration", "own.kind() == Kind.UNCLAIMED_COPY", "own.kind() == Kind.SEALED")
                     .foundBy("ORIGIN_NAMED"),
+            Bug.of("arbiter", "a cluster from an older backup takes writes before it has its own")
+                    .at("bootstrap.ClusterRecord", "owesBackup |= from != null && !hasStore;", "")
+                    .foundBy("CHOICE_SAVED"),
+            Bug.of("arbiter", "a restored cluster takes writes before it has a backup")
+                    .at("bootstrap.Arbitration", "next.owesBackup = isRestored;", "")
+                    .foundBy("CHOICE_SAVED"),
             Bug.of("arbiter", "a node that joins trusts what it has read before")
                     .at("bootstrap.Arbitration", "calls.doubt(now);", "")
                     .foundBy("NO_FALSE_ALARM"),

@@ -20,7 +20,7 @@ public interface BackupPlace {
      */
     record Wanted(long cluster, String group, Parking.Log end, Set<String> searched) {}
 
-    /** Returns the time of the backup from which the schedule continues; none to begin at once. */
+    /** Returns the time of the newest backup. */
     Optional<Instant> newest() throws IOException;
 
     /** Returns whether a whole backup of this very state is there, so that none is written. */
@@ -44,6 +44,14 @@ public interface BackupPlace {
 
     /** Writes a backup, deletes those that are no longer kept, and returns its file. */
     String save(Backup backup) throws IOException;
+
+    /** A backup has failed, here or while it was collected. */
+    default void failed() {}
+
+    /** Returns whether a new cluster takes no command before its first backup. */
+    default boolean isOwed() {
+        return false;
+    }
 
     /** Returns whether work may wait for the next backup, which then comes within seconds. */
     default boolean isAwaited() {

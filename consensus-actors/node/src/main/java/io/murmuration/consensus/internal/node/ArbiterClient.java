@@ -51,6 +51,7 @@ final class ArbiterClient implements ArbiterCalls {
     private volatile boolean isTested;
 
     private volatile String whyNoBackup = "";
+    private volatile boolean owesBackup;
 
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
@@ -212,6 +213,7 @@ final class ArbiterClient implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
+        owesBackup = known.owesBackup();
         ClusterRecord record = known.record();
         lastRead = record;
         if (record != null && !known.isUnrecorded()) {
@@ -225,7 +227,7 @@ final class ArbiterClient implements ArbiterCalls {
                 record == null ? 0 : record.leaseMillis(),
                 known.problem(),
                 known.loss(),
-                known.votersForCommands() > 0,
+                known.whyNoCommands(),
                 known.isUnproven(),
                 backups.timeOf(backup));
         watch.publish(status, rollbacks(), isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);
@@ -250,8 +252,8 @@ final class ArbiterClient implements ArbiterCalls {
         aside.execute(arbiter::close);
     }
 
-    /** Returns where the leader's scheduled backups go. {@code saved} runs in the actor. */
-    BackupPlace backups(Consumer<StoredBackup> saved) {
+    /** Returns where the leader's scheduled backups go. The callbacks run in the actor. */
+    BackupPlace backups(Consumer<StoredBackup> saved, Runnable notSaved) {
         return new BackupPlace() {
 
             // The last one in a crash loop. The next replaces it, so that older ones stay.
@@ -262,7 +264,17 @@ final class ArbiterClient implements ArbiterCalls {
 
             @Override
             public Optional<Instant> newest() throws IOException {
-                return storage.owesBackup() ? Optional.empty() : backups.newest();
+                return backups.newest();
+            }
+
+            @Override
+            public boolean isOwed() {
+                return owesBackup;
+            }
+
+            @Override
+            public void failed() {
+                node.execute(notSaved);
             }
 
             @Override
@@ -293,7 +305,6 @@ final class ArbiterClient implements ArbiterCalls {
                 }
                 backups.refuseIfForeign(backup, recorded());
                 Written written = backups.save(backup, bytes -> {});
-                storage.backedUp();
                 boolean replaces =
                         isAwaited() && missing.containsAll(backup.head().missing());
                 missing = backup.head().missing();

@@ -66,6 +66,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMinutes(1);
 
+    /** Between two tries of a backup for which all commands wait. */
+    private static final Duration OWED_RETRY = Duration.ofSeconds(3);
+
     static Behavior<Command> create(Parts parts) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new BackupActor(context, timers, parts)));
     }
@@ -83,12 +86,16 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
 
     private long dueNanos;
 
+    /** When the last try has ended. The record names a backup only a moment later. */
+    private long triedNanos;
+
     /** Before a backup that is awaited. Such backups take at most half of the time. */
     private long leastPauseNanos = TICK.toNanos();
 
     private BackupActor(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
         this.parts = parts;
+        triedNanos = parts.timing().nowNanos() - OWED_RETRY.toNanos();
         context.watch(parts.replica());
         timers.startTimerWithFixedDelay(Wake.TICK, TICK);
     }
@@ -107,6 +114,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         if (published.event() instanceof GroupEvent.LeaderChanged changed) {
             leads = changed.role() == Role.LEADER && changed.ready();
             scheduled &= leads;
+            return parts.folder().isOwed() ? onTick() : this;
         } else if (published.event() instanceof GroupEvent.DiskFull) {
             isDiskFull = true;
         } else if (published.event() instanceof GroupEvent.DiskFreed) {
@@ -127,7 +135,8 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         if (parts.folder().isAwaited() && dueNanos - parts.timing().nowNanos() > leastPauseNanos) {
             dueNanos = parts.timing().nowNanos() + leastPauseNanos;
         }
-        if (parts.timing().nowNanos() - dueNanos >= 0) {
+        long now = parts.timing().nowNanos();
+        if (now - dueNanos >= 0 || (parts.folder().isOwed() && now - triedNanos >= OWED_RETRY.toNanos())) {
             busy = true;
             getContext().pipeToSelf(parts.backup().get(), Collected::new);
         }
@@ -186,6 +195,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         } catch (RuntimeException e) {
             return failed(e.toString());
         } finally {
+            triedNanos = parts.timing().nowNanos();
             callOff.run();
         }
         return this;
@@ -212,10 +222,13 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     }
 
     private Behavior<Command> failed(String why) {
-        Duration wait = parts.every().compareTo(RETRY) < 0 ? parts.every() : RETRY;
-        dueNanos = parts.timing().nowNanos() + wait.toNanos();
+        Duration retry = parts.folder().isOwed() ? OWED_RETRY : RETRY;
+        Duration wait = parts.every().compareTo(retry) < 0 ? parts.every() : retry;
+        triedNanos = parts.timing().nowNanos();
+        dueNanos = triedNanos + wait.toNanos();
         leastPauseNanos = wait.toNanos();
         LOG.error("backup failed: next-try-in={} reason={}", wait, why);
+        parts.folder().failed();
         parts.events().accept(new ReplicaHostCommand.SavedBackup(new CoordinationEvent.BackedUp("", why)));
         return this;
     }

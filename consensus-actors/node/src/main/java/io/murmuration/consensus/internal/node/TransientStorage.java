@@ -133,9 +133,6 @@ final class TransientStorage {
     /** Whether it has failed to read a log. */
     private volatile boolean hasUnreadLog;
 
-    /** See {@link #owesBackup}. */
-    private volatile boolean owesBackup;
-
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
 
@@ -252,19 +249,6 @@ final class TransientStorage {
                     acceptance.proposer().equals(node) ? new FormerGroups(List.of(), directory.folder()) : null);
             return logOrigin(origin, best, true);
         });
-    }
-
-    /**
-     * Returns whether the cluster that this node has built may have gone back, and has no backup
-     * yet. Nothing shows whether a person has chosen that. Only its own backup outranks the logs
-     * and backups which it has left behind, so a crash before that would undo the choice.
-     */
-    boolean owesBackup() {
-        return owesBackup;
-    }
-
-    void backedUp() {
-        owesBackup = false;
     }
 
     /** Tells nodes of milestone 4 that a cluster has begun. */
@@ -682,7 +666,6 @@ final class TransientStorage {
         ClusterRecovery.Recovered done =
                 recover(claim, self, new ClusterRecovery.Sources(backup, groups, true, readErrors::isFatal));
         GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
-        owesBackup = kind == GenerationNote.Kind.RESTORED;
         if (kind == GenerationNote.Kind.SEALED) {
             // The replica was sealed after the final backup, which alone says what is current.
             List<String> outdated =
@@ -764,7 +747,6 @@ final class TransientStorage {
         accept(alone);
         directory.note(claim.note());
         createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()), groups);
-        owesBackup = ofStore != null && !ofStore.isFinal();
         if (copy != null) {
             LOG.warn("a cluster is built that may lack the newest writes: from={}", copy.origin());
             return new Built(null, true, copy.origin(), wallMicros);

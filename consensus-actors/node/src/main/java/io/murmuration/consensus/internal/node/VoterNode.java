@@ -305,7 +305,7 @@ final class VoterNode implements NodeProcess {
                 transport,
                 node.view().self(),
                 permit,
-                arbiter == null ? null : arbiter.backups(life::saved));
+                arbiter == null ? null : arbiter.backups(life::saved, life::notSaved));
         ReplicaHost created = new ReplicaHost(node.getContext(), home, node.news);
         hosts = created;
         if (hasJoined) {

@@ -110,8 +110,9 @@ final class ConsensusReadiness {
             String why = lost.isEmpty() ? store.waiting() : lost;
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
         }
-        if (store.arbiter().filter(ArbiterWatch.Status::isForming).isPresent()) {
-            return Optional.of("the new cluster takes no writes before it has its first voters");
+        String forming = store.arbiter().map(ArbiterWatch.Status::whyNoCommands).orElse("");
+        if (!forming.isEmpty()) {
+            return Optional.of(forming);
         }
         String waiting = store.waiting();
         if (!waiting.isEmpty() && (hasNeverUsedArbiter(store) || isRefused(store))) {

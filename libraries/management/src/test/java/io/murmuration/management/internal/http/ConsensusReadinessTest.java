@@ -86,7 +86,7 @@ class ConsensusReadinessTest {
 
     private void arbiter(long leaseMillis, String problem) {
         store.arbiter =
-                Optional.of(new ArbiterWatch.Status("db", 1, leaseMillis, problem, "", false, false, Instant.EPOCH));
+                Optional.of(new ArbiterWatch.Status("db", 1, leaseMillis, problem, "", "", false, Instant.EPOCH));
     }
 
     @Test

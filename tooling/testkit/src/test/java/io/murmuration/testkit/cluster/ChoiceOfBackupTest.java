@@ -1,0 +1,203 @@
+package io.murmuration.testkit.cluster;
+
+import static io.murmuration.testkit.cluster.ArbiterTest.read;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A person takes a transient cluster back to an older state, and it crashes just after that. */
+@Tag("cluster")
+@Tag("slow")
+class ChoiceOfBackupTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path folder;
+
+    @TempDir
+    private Path away;
+
+    private Platform platform;
+
+    @BeforeEach
+    void open() {
+        platform = new Platform("transient = on\nexpect = 1\nbackup.every = 1h\narbiter.url = \""
+                + FillableArbiter.SCHEME + folder + "\"");
+    }
+
+    @AfterEach
+    void close() {
+        platform.close();
+        FillableArbiter.free(folder);
+    }
+
+    private List<String> backups() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".backup"))
+                    .toList();
+        }
+    }
+
+    private void moveBackupsAwayBut(List<String> kept) throws IOException {
+        for (String name : backups()) {
+            if (!kept.contains(name)) {
+                Files.move(folder.resolve(name), away.resolve(name));
+            }
+        }
+    }
+
+    private Instance startAndSettle() {
+        Instance started = platform.start(1).get(0);
+        platform.pass(A_WHILE);
+        return started;
+    }
+
+    /** Returns the backups that a cluster has added, with this value in its store and a group. */
+    private List<String> runClusterWith(String value) throws IOException {
+        List<String> before = backups();
+        Instance only = startAndSettle();
+        platform.await(only.coordination.kv().put("key", value));
+        platform.await(only.coordination.run(Memo.REPLICATED).apply(value));
+        platform.stop(List.of(only));
+        return backups().stream().filter(name -> !before.contains(name)).toList();
+    }
+
+    /** Returns an instance with the state "good", which waits to be the next cluster. */
+    private Instance restoreOverALaterState() throws IOException {
+        Path good = folder.resolve(Collections.max(runClusterWith("good")));
+        runClusterWith("bad");
+        MemoryDirectory disk = new MemoryDirectory("restored");
+        try (NodeDirectory directory = disk.open();
+                InputStream file = Files.newInputStream(good)) {
+            Backup.restore(file, directory);
+        }
+        return platform.launch(disk);
+    }
+
+    private void write(Instance at) {
+        platform.await(at.joined);
+        platform.await(at.coordination.kv().within(Duration.ofMinutes(2)).put("other", "any"));
+    }
+
+    private void assertNextClusterHas(String value) {
+        platform.crash(platform.running);
+        Instance next = platform.start(1).get(0);
+        assertThat(read(platform, next)).isEqualTo(value);
+        assertThat(platform.await(next.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                .isEqualTo(value);
+    }
+
+    @Test
+    void aCrashAtTheFirstWriteDoesNotUndoARestore() throws IOException {
+        write(restoreOverALaterState());
+
+        assertNextClusterHas("good");
+    }
+
+    @Test
+    void norDoesItAfterAnOutageInTheFirstBackup() throws IOException {
+        Instance restored = restoreOverALaterState();
+        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
+        FillableArbiter.takeAway(folder, false);
+        platform.pass(A_WHILE.multipliedBy(3));
+        FillableArbiter.free(folder);
+
+        write(restored);
+
+        assertNextClusterHas("good");
+    }
+
+    @Test
+    void norAfterOneBackupHasFailed() throws IOException {
+        Instance restored = restoreOverALaterState();
+        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
+        FillableArbiter.fill(folder);
+        platform.pass(Duration.ofSeconds(2));
+        assertThat(restored.waiting).contains("stored a backup");
+        FillableArbiter.free(folder);
+
+        write(restored);
+
+        assertNextClusterHas("good");
+    }
+
+    @Test
+    void aStoreThatDoesNotFitIntoItsArbiterStillTakesWrites() throws IOException {
+        Instance restored = restoreOverALaterState();
+        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
+        FillableArbiter.fill(folder);
+        Duration began = platform.elapsed();
+
+        write(restored);
+
+        assertThat(platform.elapsed().minus(began)).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(15));
+        platform.pass(Duration.ofSeconds(1));
+        assertThat(restored.waiting).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackupThatIsPutBackCountsOnlyAsASecondChoice(boolean isChosen) throws IOException {
+        List<String> monday = runClusterWith("monday");
+        List<String> tuesday = runClusterWith("tuesday");
+        moveBackupsAwayBut(monday);
+        assertThat(read(platform, platform.start(1).get(0))).isEqualTo("monday");
+        platform.crash(platform.running);
+
+        if (isChosen) {
+            moveBackupsAwayBut(monday);
+        }
+        for (String name : tuesday) {
+            Files.move(away.resolve(name), folder.resolve(name));
+        }
+
+        assertNextClusterHas(isChosen ? "tuesday" : "monday");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStaleDiskDoesNotUndoTheChoiceOfAnOlderBackup(boolean hasCrashed) throws IOException {
+        List<String> good = runClusterWith("good");
+        runClusterWith("bad");
+        Instance second = startAndSettle();
+        Instance stale = startAndSettle();
+        platform.await(second.coordination.kv().put("key", "bad"));
+        platform.pass(A_WHILE);
+        platform.crash(List.of(stale));
+        platform.pass(A_WHILE.multipliedBy(2));
+        if (hasCrashed) {
+            platform.crash(List.of(second));
+        } else {
+            platform.stop(List.of(second));
+        }
+        moveBackupsAwayBut(good);
+        platform.start(1);
+        platform.crash(platform.running);
+
+        Instance back = platform.restart(stale);
+        platform.pass(A_WHILE.multipliedBy(2));
+
+        assertThat(read(platform, back)).isEqualTo("good");
+    }
+}
