@@ -1,0 +1,379 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.StashBuffer;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Guards;
+import io.murmuration.consensus.WorkerEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Random tells, durable messages and reminders reach an entity that stashes them from time to time.
+ * Each stored one must succeed, the messages in their order, and none may come again without cause.
+ */
+@Tag("cluster")
+@Tag("slow")
+@Tag("simulations")
+class StashSimulationTest {
+
+    private static final String JOURNAL = """
+            akka.persistence.journal.plugin = rows
+            akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+            akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+            rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
+            rows.plugin-dispatcher = akka.actor.default-dispatcher
+            """;
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final String CLOSE = "close";
+    private static final int STORIES = 10;
+
+    private enum Shape {
+        PLAIN,
+        SUPERVISED,
+        PERSISTENT,
+        /** A plain stash goes to a persistent actor that has yet to recover. */
+        LOADS_PERSISTENT
+    }
+
+    private enum Way {
+        TELL,
+        SEND,
+        REMINDER
+    }
+
+    private enum Work {
+        NONE,
+        SLOW,
+        FAILS_ONCE,
+        THROWS_ONCE,
+        /** Only that of a tell, for which no stored message may wait. */
+        HANGS
+    }
+
+    private enum Turn {
+        STASHED,
+        AT_ONCE,
+        OPENS
+    }
+
+    /** A message, and what has become of it. */
+    private static final class Letter {
+        int number;
+        Way way = Way.TELL;
+        Work work = Work.NONE;
+        Turn turn = Turn.STASHED;
+
+        /** The name of its reminder. */
+        String name = "";
+
+        /** The reminder that it sets, which replaces its own if the names are the same. */
+        @Nullable
+        Letter next;
+
+        boolean isStored;
+        int timesSet;
+        int runs;
+        boolean hasSucceeded;
+
+        @Override
+        public String toString() {
+            return number + " " + way + " " + work + " " + turn + (next == null ? "" : " sets (" + next + ")");
+        }
+    }
+
+    /** What happens to one entity. */
+    private static final class Story {
+        final String id;
+        final Cluster cluster;
+        final SplittableRandom random;
+        final Shape shape;
+        final List<Letter> letters = new ArrayList<>();
+        final List<Letter> sent = new ArrayList<>();
+        final List<Letter> confirmed = new ArrayList<>();
+        final List<String> trace = new ArrayList<>();
+
+        /** A message is set aside after five failures, and an exception fails all in the stash. */
+        int throwsLeft;
+
+        boolean hasThrown;
+        boolean hasWaitedLong;
+        boolean isOpen;
+
+        Story(String id, Cluster cluster, SplittableRandom random) {
+            this.id = id;
+            this.cluster = cluster;
+            this.random = random;
+            shape = any(Shape.values());
+            throwsLeft = random.nextBoolean() ? 0 : 2;
+        }
+
+        private <T> T any(T[] values) {
+            return values[random.nextInt(values.length)];
+        }
+
+        private void note(String event) {
+            trace.add(cluster.time().elapsed().toMillis() + " ms: " + event);
+        }
+
+        private Letter draw(Way way, Turn turn, @Nullable String name) {
+            Letter letter = new Letter();
+            letter.number = letters.size();
+            letters.add(letter);
+            letter.way = way;
+            letter.turn = turn;
+            letter.name = name == null ? "r" + letter.number : name;
+            Work work = any(Work.values());
+            boolean fits = work == Work.HANGS ? way == Way.TELL : work != Work.THROWS_ONCE || throwsLeft-- > 0;
+            letter.work = fits ? work : Work.NONE;
+            if (random.nextInt(3) == 0) {
+                boolean isChain = way == Way.REMINDER && random.nextBoolean();
+                letter.next = draw(Way.REMINDER, any(Turn.values()), isChain ? letter.name : null);
+            }
+            return letter;
+        }
+
+        private void post(EntityRef<String> entity, Turn turn) {
+            Way way = any(Way.values());
+            Letter letter = way == Way.REMINDER ? plainTell(Turn.AT_ONCE) : draw(way, turn, null);
+            if (way == Way.REMINDER) {
+                letter.next = draw(way, turn, null);
+            }
+            note("posts " + letter);
+            if (way == Way.SEND) {
+                cluster.await(entity.send(Integer.toString(letter.number)));
+                letter.isStored = true;
+                letter.timesSet = 1;
+                sent.add(letter);
+            } else {
+                entity.tell(Integer.toString(letter.number));
+            }
+            cluster.time().advance(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(1_200)));
+        }
+
+        private Letter plainTell(Turn turn) {
+            Letter letter = new Letter();
+            letter.number = letters.size();
+            letter.turn = turn;
+            letters.add(letter);
+            return letter;
+        }
+
+        void play(EntityRef<String> entity) {
+            for (int round = 0; round < 3; round++) {
+                for (int count = random.nextInt(1, 5); count > 0; count--) {
+                    post(entity, random.nextInt(5) == 0 ? Turn.AT_ONCE : Turn.STASHED);
+                }
+                if (!hasWaitedLong && random.nextInt(6) == 0) {
+                    hasWaitedLong = true;
+                    cluster.time().advance(SECOND.multipliedBy(10));
+                }
+                post(entity, Turn.OPENS);
+                // An exception may take a tell with it, and a stored opener may wait in the store.
+                for (int tries = 0; tries < 3; tries++) {
+                    entity.tell(Integer.toString(plainTell(Turn.OPENS).number));
+                    cluster.time().advance(Duration.ofMillis(random.nextInt(1_500)));
+                }
+                if (round < 2) {
+                    entity.tell(CLOSE);
+                }
+            }
+            entity.tell(Integer.toString(plainTell(Turn.OPENS).number));
+            cluster.time().advance(SECOND.multipliedBy(90));
+        }
+
+        void judge(String where) {
+            String all = where + ", " + shape + ":\n" + String.join("\n", trace) + "\n";
+            assertThat(confirmed).as("%sthe order of durable messages", all).isEqualTo(sent);
+            for (Letter each : letters.stream().filter(any -> any.isStored).toList()) {
+                assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
+                int causes = each.timesSet + (each.work == Work.FAILS_ONCE ? 1 : 0);
+                // A reminder may leave its stash just after its delivery has been given up.
+                int late = hasWaitedLong && each.way == Way.REMINDER ? 1 : 0;
+                if (!hasThrown) {
+                    assertThat(each.runs).as("%sthe runs of %s", all, each).isLessThanOrEqualTo(causes + late);
+                }
+            }
+        }
+
+        private void handle(EntityContext entity, Letter letter) {
+            note("handles " + letter.number);
+            boolean isFirst = ++letter.runs == 1;
+            if (isFirst && letter.work == Work.THROWS_ONCE) {
+                hasThrown = true;
+                throw new IllegalStateException("as the test wants");
+            }
+            Letter next = letter.next;
+            if (next != null) {
+                next.timesSet++;
+                var _ = entity.remind(next.name, SECOND, Integer.toString(next.number))
+                        .thenRun(() -> next.isStored = true);
+            }
+            CompletableFuture<Boolean> work = new CompletableFuture<>();
+            var _ = work.thenRun(() -> succeed(letter));
+            switch (letter.work) {
+                case NONE, THROWS_ONCE -> work.complete(true);
+                case SLOW -> later(() -> work.complete(true));
+                case FAILS_ONCE ->
+                    later(() -> {
+                        var _ = isFirst ? work.completeExceptionally(new IllegalStateException()) : work.complete(true);
+                    });
+                case HANGS -> {}
+            }
+            if (!work.isDone()) {
+                entity.confirmAfter(work);
+            }
+        }
+
+        private void later(Runnable end) {
+            var system = cluster.node(1).system();
+            system.scheduler().scheduleOnce(Duration.ofMillis(300), end, system.executionContext());
+        }
+
+        private void succeed(Letter letter) {
+            if (letter.way == Way.SEND && !letter.hasSucceeded) {
+                confirmed.add(letter);
+            }
+            letter.hasSucceeded = true;
+        }
+
+        Behavior<String> behavior(EntityContext entity) {
+            note("starts");
+            return switch (shape) {
+                case PLAIN -> plain(entity);
+                case SUPERVISED ->
+                    Behaviors.supervise(plain(entity))
+                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0));
+                case PERSISTENT -> new Persistent(entity);
+                case LOADS_PERSISTENT ->
+                    isOpen
+                            ? new Persistent(entity)
+                            : Behaviors.withStash(100, stash -> gate(entity, stash, new Persistent(entity)));
+            };
+        }
+
+        private Behavior<String> plain(EntityContext entity) {
+            return Behaviors.withStash(100, stash -> gate(entity, stash, null));
+        }
+
+        /** @param next gets the stash; null for this behavior again */
+        private Behavior<String> gate(
+                EntityContext entity, StashBuffer<String> stash, @Nullable Behavior<String> next) {
+            return Behaviors.receiveMessage(message -> {
+                Letter letter = admit(message);
+                if (letter != null && !isOpen && letter.turn == Turn.STASHED) {
+                    note("stashes " + message);
+                    stash.stash(message);
+                } else if (letter != null) {
+                    handle(entity, letter);
+                    if (letter.turn == Turn.OPENS) {
+                        isOpen = true;
+                        return Guards.unstashAll(stash, next == null ? gate(entity, stash, null) : next);
+                    }
+                }
+                return Behaviors.same();
+            });
+        }
+
+        /** Returns null for the message that begins the stashing. */
+        private @Nullable Letter admit(String message) {
+            if (message.equals(CLOSE)) {
+                note("closes");
+                isOpen = false;
+                return null;
+            }
+            return letters.get(Integer.parseInt(message));
+        }
+
+        /** Writes before it handles a letter with an even number. */
+        private final class Persistent extends EventSourcedBehavior<String, Integer, Integer> {
+
+            private final EntityContext entity;
+
+            Persistent(EntityContext entity) {
+                super(PersistenceId.ofUniqueId("stash-" + id));
+                this.entity = entity;
+            }
+
+            @Override
+            public Integer emptyState() {
+                return 0;
+            }
+
+            @Override
+            public CommandHandler<String, Integer, Integer> commandHandler() {
+                return (_, message) -> {
+                    Letter letter = admit(message);
+                    if (letter == null) {
+                        return Effect().none();
+                    } else if (!isOpen && letter.turn == Turn.STASHED) {
+                        note("stashes " + message);
+                        return Effect().stash();
+                    }
+                    isOpen |= letter.turn == Turn.OPENS;
+                    var effect = (letter.number % 2 == 0
+                                    ? Effect().persist(1)
+                                    : Effect().none())
+                            .thenRun(() -> handle(entity, letter));
+                    return letter.turn == Turn.OPENS ? effect.thenUnstashAll() : effect;
+                };
+            }
+
+            @Override
+            public EventHandler<Integer, Integer> eventHandler() {
+                return Integer::sum;
+            }
+        }
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("murmuration.seeds", 40) / 4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void eachStoredMessageSucceedsInItsOrderAndComesAgainOnlyWithCause(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Story> stories = new ArrayList<>();
+        List<WorkerEvent> events = new ArrayList<>();
+        try (Cluster cluster = Cluster.start(new ClusterSettings(1, seed, JOURNAL))) {
+            var entities = cluster.node(1)
+                    .coordination()
+                    .entities(EntityType.of(
+                                    "gate",
+                                    String.class,
+                                    1,
+                                    entity -> stories.get(Integer.parseInt(entity.id()))
+                                            .behavior(entity))
+                            .withListener(events::add));
+            for (int i = 0; i < STORIES; i++) {
+                Story story = new Story(seed + "-" + i, cluster, random.split());
+                stories.add(story);
+
+                story.play(entities.entity(Integer.toString(i)));
+
+                story.judge("seed " + seed + ", story " + i);
+                assertThat(events).as("seed %d, story %d", seed, i).noneMatch(WorkerEvent.SetAside.class::isInstance);
+            }
+        }
+    }
+}
