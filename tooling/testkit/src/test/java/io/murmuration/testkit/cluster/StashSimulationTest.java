@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random tells, durable messages and reminders reach an entity that stashes them from time to time.
  * Each stored one must succeed, the messages in their order, and none may come again without cause.
+ * Unless the entity throws, each tell is handled once.
  */
 @Tag("cluster")
 @Tag("slow")
@@ -45,14 +46,18 @@ class StashSimulationTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final String CLOSE = "close";
+    private static final String MARK = "+";
     private static final int STORIES = 10;
 
     private enum Shape {
         PLAIN,
-        SUPERVISED,
+        /** Akka passes its stash through the whole actor again. */
+        UNSTASHES_TO_SAME,
         PERSISTENT,
         /** A plain stash goes to a persistent actor that has yet to recover. */
-        LOADS_PERSISTENT
+        LOADS_PERSISTENT,
+        /** It goes to a supervisor that waits after an exception. */
+        LOADS_SUPERVISED
     }
 
     private enum Way {
@@ -107,6 +112,11 @@ class StashSimulationTest {
         final Cluster cluster;
         final SplittableRandom random;
         final Shape shape;
+        final boolean isSupervised;
+
+        /** Whether an interceptor marks each message that passes it. */
+        final boolean isIntercepted;
+
         final List<Letter> letters = new ArrayList<>();
         final List<Letter> sent = new ArrayList<>();
         final List<Letter> confirmed = new ArrayList<>();
@@ -115,6 +125,7 @@ class StashSimulationTest {
         /** A message is set aside after five failures, and an exception fails all in the stash. */
         int throwsLeft;
 
+        boolean hasWrongMarks;
         boolean hasThrown;
         boolean hasWaitedLong;
         boolean isOpen;
@@ -124,6 +135,8 @@ class StashSimulationTest {
             this.cluster = cluster;
             this.random = random;
             shape = any(Shape.values());
+            isSupervised = random.nextBoolean();
+            isIntercepted = random.nextBoolean() && shape != Shape.UNSTASHES_TO_SAME;
             throwsLeft = random.nextBoolean() ? 0 : 2;
         }
 
@@ -202,7 +215,14 @@ class StashSimulationTest {
         }
 
         void judge(String where) {
-            String all = where + ", " + shape + ":\n" + String.join("\n", trace) + "\n";
+            String all = where + ", " + shape + (isSupervised ? ", supervised" : "") + ":\n" + String.join("\n", trace)
+                    + "\n";
+            assertThat(hasWrongMarks)
+                    .as("%sa message has not passed the interceptor once", all)
+                    .isFalse();
+            assertThat(letters)
+                    .as("%seach tell is handled once", all)
+                    .allMatch(each -> hasThrown || each.way != Way.TELL || each.runs == 1);
             assertThat(confirmed).as("%sthe order of durable messages", all).isEqualTo(sent);
             for (Letter each : letters.stream().filter(any -> any.isStored).toList()) {
                 assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
@@ -257,22 +277,30 @@ class StashSimulationTest {
         }
 
         Behavior<String> behavior(EntityContext entity) {
+            Behavior<String> own = Behaviors.setup(_ -> start(entity));
+            Behavior<String> inner = isSupervised ? supervised(own) : own;
+            return isIntercepted
+                    ? Behaviors.transformMessages(String.class, inner, all -> all.matchAny(text -> text + MARK))
+                    : inner;
+        }
+
+        private Behavior<String> start(EntityContext entity) {
             note("starts");
             return switch (shape) {
-                case PLAIN -> plain(entity);
-                case SUPERVISED ->
-                    Behaviors.supervise(plain(entity))
-                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0));
+                case PLAIN -> gate(entity, null);
+                case UNSTASHES_TO_SAME -> gate(entity, Behaviors.same());
                 case PERSISTENT -> new Persistent(entity);
-                case LOADS_PERSISTENT ->
-                    isOpen
-                            ? new Persistent(entity)
-                            : Behaviors.withStash(100, stash -> gate(entity, stash, new Persistent(entity)));
+                case LOADS_PERSISTENT -> gate(entity, new Persistent(entity));
+                case LOADS_SUPERVISED -> gate(entity, supervised(gate(entity, null)));
             };
         }
 
-        private Behavior<String> plain(EntityContext entity) {
-            return Behaviors.withStash(100, stash -> gate(entity, stash, null));
+        private Behavior<String> gate(EntityContext entity, @Nullable Behavior<String> next) {
+            return Behaviors.withStash(100, stash -> gate(entity, stash, next));
+        }
+
+        private static Behavior<String> supervised(Behavior<String> inner) {
+            return Behaviors.supervise(inner).onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0));
         }
 
         /** @param next gets the stash; null for this behavior again */
@@ -295,7 +323,9 @@ class StashSimulationTest {
         }
 
         /** Returns null for the message that begins the stashing. */
-        private @Nullable Letter admit(String message) {
+        private @Nullable Letter admit(String marked) {
+            String message = marked.replace(MARK, "");
+            hasWrongMarks |= !marked.equals(isIntercepted ? message + MARK : message);
             if (message.equals(CLOSE)) {
                 note("closes");
                 isOpen = false;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.javadsl.CommandHandler;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
         akka.persistence.journal.plugin = rows
         akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
         akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+        akka.persistence.typed.stash-capacity = 3
         rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
         rows.plugin-dispatcher = akka.actor.default-dispatcher
         """)
@@ -72,6 +75,8 @@ class StashedWorkTest {
         boolean isFirst = Collections.frequency(handled, message) == 1;
         if (message.equals("throw")) {
             throw new IllegalStateException("as the test wants");
+        } else if (message.equals("overflow")) {
+            throw new StackOverflowError("as the test wants");
         } else if (message.equals("hang")) {
             entity.confirmAfter(new CompletableFuture<>());
         } else if (isFirst && List.of("bill", "go").contains(message)) {
@@ -92,7 +97,7 @@ class StashedWorkTest {
     /** Stashes until a message that begins with "open". It takes "now X" as X at once. */
     private Behavior<String> loading(EntityContext entity, Behavior<String> next) {
         return Behaviors.withStash(
-                10,
+                5_000,
                 stash -> Behaviors.receiveMessage(message -> {
                     if (message.equals("open and set")) {
                         entity.remind("r", SECOND, "next");
@@ -130,6 +135,8 @@ class StashedWorkTest {
             return (_, command) -> {
                 if (command.startsWith("now ")) {
                     return Effect().none().thenRun(() -> handle(entity, command.substring(4)));
+                } else if (command.startsWith("read ")) {
+                    return Effect().none().thenRun(() -> handled.add(command));
                 } else if (List.of("go", "open").contains(command)) {
                     isOpen = true;
                     return Effect()
@@ -190,5 +197,79 @@ class StashedWorkTest {
 
         assertThat(handled).containsSubsequence("bill", "last", "after").containsSubsequence("bill", "bill", "next");
         assertThat(handled).containsOnlyOnce("last", "next");
+    }
+
+    @Test
+    void alsoIfASignalHasEndedTheStashing() {
+        behavior = entity -> Behaviors.setup(context -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.receive(String.class)
+                        .onMessageEquals("subscribe", () -> {
+                            entity.remind("r", SECOND, "bill");
+                            return Behaviors.same();
+                        })
+                        .onMessageEquals("load", () -> {
+                            context.watch(context.spawnAnonymous(Behaviors.stopped()));
+                            return Behaviors.same();
+                        })
+                        .onAnyMessage(message -> {
+                            stash.stash(message);
+                            return Behaviors.same();
+                        })
+                        .onSignal(Terminated.class, _ -> Guards.unstashAll(stash, ready(entity)))
+                        .build()));
+        tell("subscribe", "load");
+        settle();
+
+        assertThat(handled).containsExactly("bill", "bill", "next");
+    }
+
+    @Test
+    void thousandsOfTellsReachAPersistentActorThatHasYetToRecover() {
+        behavior = entity -> loading(entity, new Gate(entity, true));
+        List<String> reads =
+                IntStream.range(0, 3_000).mapToObj(i -> "read " + i).toList();
+        reads.forEach(each -> ann().tell(each));
+        tell("open");
+        settle();
+
+        assertThat(handled).isEqualTo(reads);
+    }
+
+    @Test
+    void tellsOutlastTwoBackoffsOfTheBehaviorThatGetsTheStash() {
+        behavior = entity -> loading(
+                entity,
+                Behaviors.supervise(ready(entity)).onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)));
+        tell("throw", "a", "throw", "b", "open");
+        settle();
+
+        assertThat(handled).containsExactly("throw", "a", "throw", "b");
+    }
+
+    @Test
+    void aMessageComesAgainIfItFindsTheStashOfAPersistentActorFull() {
+        behavior = entity -> loading(entity, new Gate(entity, false));
+        tell("a", "b", "c");
+        cluster.await(ann().send("pay"));
+        cluster.time().advance(SECOND);
+        ann().tell("open");
+        tell("go");
+        settle();
+
+        assertThat(handled).containsExactly("go", "a", "b", "c", "pay");
+    }
+
+    @Test
+    void aStashedMessageThatOverflowsTheStackIsSetAsideAndEndsNoProcess() {
+        behavior = entity -> Behaviors.setup(context -> {
+            context.scheduleOnce(Duration.ofMillis(300), context.getSelf(), "open");
+            return loading(entity, ready(entity));
+        });
+        cluster.await(ann().send("overflow"));
+        cluster.await(ann().send("after"));
+        settle();
+
+        assertThat(handled).containsExactly("overflow", "overflow", "overflow", "overflow", "overflow", "after");
     }
 }

@@ -137,6 +137,11 @@ final class AkkaStash {
         return innermost(behavior).getClass().getName();
     }
 
+    /** Returns the behavior behind the outermost interceptor. */
+    static Behavior<Object> inside(Behavior<?> intercepted) {
+        return ((InterceptorImpl<?, ?>) intercepted).nestedBehavior().unsafeCast();
+    }
+
     private static Behavior<?> innermost(Behavior<?> behavior) {
         return behavior instanceof InterceptorImpl<?, ?> outer ? innermost(outer.nestedBehavior()) : behavior;
     }

@@ -20,6 +20,7 @@ import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.ListenerCalls;
+import io.murmuration.consensus.internal.worker.UnstashGuard.Deferred;
 import io.murmuration.security.text.ShownText;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -222,14 +223,14 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /**
      * Returns whether the guard of this thread keeps an element of a stash for later. It does while
-     * it has to see when a stored message is handled, and Akka would only stash the element.
+     * Akka would only stash it again: see {@link AkkaStash}.
      */
-    static boolean defers(Object element, Behavior<?> next) {
+    static boolean defers(Object element, Behavior<?> next, @Nullable UnstashGuard at) {
         if (Origin.CURRENT.get() instanceof EntityGuard guard
-                && guard.stashed != null
                 && AkkaStash.wouldTake(next)
                 && !AkkaStash.isOwn(element)) {
-            guard.stashed.defer(element);
+            guard.stashed = guard.stashed == null ? new StashedMessages(guard.run, next) : guard.stashed;
+            guard.stashed.defer(new Deferred(element, at));
             return true;
         }
         return false;
@@ -251,8 +252,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /** The persistent actor of this thread drops its command, as its stash is full. */
     static void overflows(Throwable why) {
-        if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stored != null) {
+        if (!(Origin.CURRENT.get() instanceof EntityGuard guard)) {
+            return;
+        } else if (guard.stored != null) {
             guard.addConfirmation(CompletableFuture.failedStage(why));
+        } else {
+            unstashingFailed(why);
         }
     }
 
@@ -261,7 +266,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         StashedMessages waiting = stashed;
         Loss loss = waiting == null ? null : lossOf(next);
         if (loss != null) {
-            failStashed(loss.why());
+            failStashed(context, loss.why());
         } else if (waiting != null) {
             waiting.returned(
                     context.asScala(),
@@ -271,8 +276,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return next;
     }
 
-    private void failStashed(String why) {
+    private void failStashed(TypedActorContext<Object> context, String why) {
         if (stashed != null) {
+            UnstashGuard.logDropped(context.asJava().getSelf(), stashed.countDeferred(), "its actor has stopped");
             stashed.fail(why);
             stashed = null;
         }
@@ -322,7 +328,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         try {
             return isValid() ? target.start(context) : expired();
         } catch (Throwable e) {
-            return failed(e);
+            return failed(context, e);
         } finally {
             run.end();
         }
@@ -345,11 +351,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 Objects.requireNonNull(asks).overdue();
                 return Behaviors.same();
             }
-            Object due = due(message, context.asScala().currentBehavior());
+            Behavior<Object> current = context.asScala().currentBehavior();
+            // Unstashing to same enters the actor again, and those messages have had their turn.
+            Object due = outer == null ? due(message, current) : defers(message, current, null) ? null : message;
             return resume(
                     context, due == null ? Behaviors.same() : checkStashed(context, receive(context, due, target)));
         } catch (Throwable e) {
-            return failed(e);
+            return failed(context, e);
         } finally {
             thread = outer;
             run.end();
@@ -375,7 +383,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private @Nullable Object nextHeld() {
         if (stashed != null && stashed.hasDeferred()) {
-            return stashed.nextDeferred();
+            Deferred next = stashed.nextDeferred();
+            return next.guard == null ? next.element : next;
         }
         Object first = held == null ? null : held.poll();
         held = held == null || held.isEmpty() ? null : held;
@@ -431,11 +440,23 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         Consumer<Behavior<?>> took = stashed == null
                 ? null
                 : stashed.takes(message, context.asScala().currentBehavior());
-        Behavior<Object> next = Behavior.start(target.apply(context, message), context);
+        Behavior<Object> next = Behavior.start(
+                message instanceof Deferred due ? passOn(context, due) : target.apply(context, message), context);
         if (took != null) {
             took.accept(next);
         }
         return next;
+    }
+
+    /** Gives an element back to its guard. A restart around that drops it, like its stash. */
+    private Behavior<Object> passOn(TypedActorContext<Object> context, Deferred due) {
+        Behavior<Object> inside = AkkaStash.inside(context.asScala().currentBehavior());
+        Behavior<Object> next = Behavior.interpretSignal(inside, context, due);
+        if (!due.hasReturned) {
+            int count = Objects.requireNonNull(stashed).dropWith(due);
+            UnstashGuard.logDropped(context.asJava().getSelf(), count, "a supervisor has restarted its actor");
+        }
+        return Behavior.isUnhandled(next) ? Behaviors.same() : next;
     }
 
     /**
@@ -564,11 +585,14 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         run.busy().enter(signal);
         run.begin(this);
+        Thread outer = thread;
+        thread = Thread.currentThread();
         try {
             if (signal instanceof Terminated && !isValid()) {
                 return expired();
             } else if (signal instanceof PostStop) {
-                failStashed("its entity has stopped with it in a stash, or within an unstashAll without Guards");
+                failStashed(
+                        context, "its entity has stopped with it in a stash, or within an unstashAll without Guards");
                 if (successor != null) {
                     successor.drop();
                 }
@@ -578,8 +602,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             took.accept(next);
             return signal instanceof PostStop ? next : resume(context, checkStashed(context, next));
         } catch (Throwable e) {
-            return failed(e);
+            return failed(context, e);
         } finally {
+            thread = outer;
             run.end();
         }
     }
@@ -597,11 +622,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /** Leaves those errors to Akka for which it ends the process. */
-    private Behavior<Object> failed(Throwable thrown) {
-        if (thrown instanceof Error error && !NonFatal.apply(error)) {
+    private Behavior<Object> failed(TypedActorContext<Object> context, Throwable thrown) {
+        boolean mayComeAgain = isOfMessage(thrown) && (stored != null || stashed != null);
+        if (thrown instanceof Error error && !NonFatal.apply(error) && !mayComeAgain) {
             throw error;
         }
-        failStashed(Packing.describe(thrown));
+        failStashed(context, Packing.describe(thrown));
         if (writes) {
             handled(Loss.unknown(Reason.MACHINE, Packing.describe(thrown)), false);
         }

@@ -4,11 +4,13 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
 import io.murmuration.consensus.internal.worker.EntityMessage.Stored;
+import io.murmuration.consensus.internal.worker.UnstashGuard.Deferred;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -163,7 +165,7 @@ final class StashedMessages {
     private @Nullable Waiting unconfirmed;
 
     /** The unstashed elements that Akka would only have stashed again, out of a guard's sight. */
-    private final List<Object> deferred = new ArrayList<>();
+    private final List<Deferred> deferred = new ArrayList<>();
 
     /** Those of the actor's current message, which go before the others. */
     private int newlyDeferred;
@@ -185,7 +187,7 @@ final class StashedMessages {
         return all.isEmpty() && unconfirmed == null && deferred.isEmpty();
     }
 
-    void defer(Object element) {
+    void defer(Deferred element) {
         deferred.add(newlyDeferred++, element);
     }
 
@@ -193,8 +195,23 @@ final class StashedMessages {
         return !deferred.isEmpty();
     }
 
-    Object nextDeferred() {
+    Deferred nextDeferred() {
         return deferred.removeFirst();
+    }
+
+    int countDeferred() {
+        return deferred.size();
+    }
+
+    /** Drops all whose guard has gone with that of this one, and returns how many they are. */
+    int dropWith(Deferred first) {
+        List<Deferred> gone = new ArrayList<>(List.of(first));
+        deferred.stream()
+                .filter(each -> Objects.equals(each.guard, first.guard))
+                .forEach(gone::add);
+        deferred.removeIf(each -> Objects.equals(each.guard, first.guard));
+        failEach(waiting -> gone.stream().anyMatch(each -> waiting.parts.contains(each.element)), RESTARTED);
+        return gone.size();
     }
 
     /**

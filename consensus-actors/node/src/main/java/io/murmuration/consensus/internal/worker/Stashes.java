@@ -8,6 +8,7 @@ import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.internal.worker.UnstashGuard.Deferred;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -87,10 +88,10 @@ final class Stashes {
     private final Set<StashBuffer<?>> all = byIdentity();
 
     /** The elements that have left them, and wait before the guard. */
-    private final List<Object> deferred;
+    private final List<Deferred> deferred;
 
     /** Finds the stashes of a behavior of this actor. */
-    Stashes(ActorContext<?> actor, Behavior<?> behavior, List<Object> deferred) {
+    Stashes(ActorContext<?> actor, Behavior<?> behavior, List<Deferred> deferred) {
         this.actor = actor;
         this.deferred = deferred;
         follow(behavior);
@@ -188,7 +189,7 @@ final class Stashes {
     /** Returns the elements of all stashes, by their identity. */
     Set<Object> elements() {
         Set<Object> elements = byIdentity();
-        elements.addAll(deferred);
+        deferred.forEach(each -> elements.add(each.element));
         for (StashBuffer<?> stash : all) {
             stash.foreach(element -> {
                 elements.add(AkkaStash.commandOf(element));

@@ -14,6 +14,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,13 +25,36 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
 
+    /**
+     * An element that has left its stash while Akka would only have stashed it again. It has passed
+     * the interceptors around that stash already, so it returns to its guard as a signal.
+     */
+    static final class Deferred implements Signal {
+
+        final Object element;
+
+        /** Null if it was unstashed to {@code same}, which Akka passes to the whole actor. */
+        final @Nullable UnstashGuard guard;
+
+        /** Stays false if a restart has replaced its guard. */
+        boolean hasReturned;
+
+        Deferred(Object element, @Nullable UnstashGuard guard) {
+            this.element = element;
+            this.guard = guard;
+        }
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(UnstashGuard.class);
 
     private final Leadership leadership;
     private final StashBuffer<?> stash;
 
     /** The behavior behind this guard. */
-    private Behavior<?> current = Behaviors.same();
+    private Behavior<Object> current = Behaviors.same();
+
+    /** How many of its elements are {@link Deferred}. */
+    private int deferred;
 
     private UnstashGuard(Leadership leadership, StashBuffer<?> stash) {
         super(Object.class);
@@ -59,7 +84,12 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-        return note(target.apply(context, signal));
+        if (signal instanceof Deferred due && equals(due.guard)) {
+            due.hasReturned = true;
+            deferred--;
+            return pass(context, due.element, () -> Behavior.interpretMessage(current, context, due.element));
+        }
+        return note(Behavior.start(target.apply(context, signal), context));
     }
 
     @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
@@ -71,11 +101,17 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        if (EntityGuard.defers(message, current)) {
+        return pass(context, message, () -> target.apply(context, message));
+    }
+
+    private Behavior<Object> pass(
+            TypedActorContext<Object> context, Object message, Supplier<Behavior<Object>> handler) {
+        if (EntityGuard.defers(message, current, this)) {
+            deferred++;
             return Behaviors.same();
         } else if (leadership.isValid()) {
             Consumer<Behavior<?>> took = EntityGuard.unstashes(message, current);
-            Behavior<Object> next = Behavior.start(target.apply(context, message), context);
+            Behavior<Object> next = Behavior.start(handler.get(), context);
             took.accept(next);
             return note(next);
         }
@@ -147,16 +183,19 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
 
     private static Behavior<Object> drop(ActorRef<?> actor, StashBuffer<?> stash, int count) {
         stash.clear();
-        LOG.warn(
-                "stashed messages dropped: actor={} count={} reason=the session of its worker may have expired",
-                actor.path(),
-                count);
+        logDropped(actor, count, "the session of its worker may have expired");
         return Behaviors.stopped();
     }
 
-    /** Akka keeps only one of those that are the same, so they do not pile up. */
+    static void logDropped(ActorRef<?> actor, int count, String why) {
+        if (count > 0) {
+            LOG.warn("stashed messages dropped: actor={} count={} reason={}", actor.path(), count, why);
+        }
+    }
+
+    /** Akka drops a guard with the same one inside it, so they do not pile up. */
     @Override
     public boolean isSame(BehaviorInterceptor<Object, Object> other) {
-        return ((Object) other) instanceof UnstashGuard;
+        return deferred == 0 && ((Object) other) instanceof UnstashGuard;
     }
 }
