@@ -27,67 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Arbitration implements Permit {
 
-    /** The actions of the node. None calls back before it returns. */
-    public interface Effects {
-
-        /** Reads the record; answered by {@link #found} or {@link #failed}. */
-        void read();
-
-        /** Answered by {@link #swapped} or {@link #failed}. */
-        void swap(@Nullable String version, byte[] record);
-
-        long wallMicros();
-
-        /** Writes something else to the arbiter; answered by {@link #tested} or {@link #failed}. */
-        void test();
-
-        /** Writes, reads and deletes a file; answered by {@link #fileTested}. */
-        void testFile();
-
-        /**
-         * Looks the seeds up for {@link #listed}, as a bootstrap does, and asks the replicas for
-         * their status.
-         */
-        void lookAround();
-
-        /** Stores the note durably. Returns false if that has failed. */
-        boolean note(GenerationNote note);
-
-        /** Has the replica of a group vote for itself in a new term. */
-        void seal(String group);
-
-        void takeOver(String group, long term);
-
-        /** Asks the leader of a group, which is on this node, to let that voter lead. */
-        void transfer(String group, long voter);
-
-        /**
-         * Stops the replicas and builds a cluster; answered by {@link #built} or {@link #notBuilt}.
-         */
-        void build(Claim claim);
-
-        /**
-         * Returns why the node itself cannot claim; empty if it can. One that has failed would
-         * never serve, and one whose log is not open would replace it by a backup.
-         */
-        String whyNotClaim(@Nullable ReplicaFacts store);
-
-        /** The node may go on with what its directory has now. */
-        void start();
-
-        /** Stops the replicas, sets the files aside, and starts over as an empty node. */
-        void superseded(String why);
-
-        /** Stops the replicas for good, and changes no file. */
-        void stop(String why);
-
-        /** The record names this backup, or there is no record that could. */
-        void recorded(Saved backup);
-
-        /** {@link #close} has ended: with a closed record, or in vain. */
-        void closed(boolean isDone);
-    }
-
     /**
      * The settings of a node.
      *
@@ -140,7 +79,7 @@ public final class Arbitration implements Permit {
     private final Settings settings;
     private final RandomGenerator random;
     private final long process;
-    private final Effects effects;
+    private final ArbitrationEffects effects;
     private final RecordCalls calls;
     private final Grounds grounds;
     private final Survival survival;
@@ -195,6 +134,9 @@ public final class Arbitration implements Permit {
         this.note = cluster == 0 ? null : note;
         effects = start.effects();
         calls = new RecordCalls(effects, random, start.nowNanos());
+        if (note != null && note.kind() == Kind.HELD) {
+            calls.wasForming(note);
+        }
         grounds = new Grounds(settings, calls);
         survival = new Survival(calls, effects);
         leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
@@ -208,7 +150,7 @@ public final class Arbitration implements Permit {
     }
 
     /** Where and when a node starts. */
-    public record Start(Effects effects, long nowNanos) {}
+    public record Start(ArbitrationEffects effects, long nowNanos) {}
 
     public Phase phase() {
         return phase;
@@ -514,10 +456,12 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
-    /** A backup has failed. Returns whether commands therefore wait for none any longer. */
-    public boolean notSaved() {
-        // The next try may work if this one has only met an outage.
-        return owesBackup() && calls.problem().isEmpty() && renewal != null && renewal.backupFailed();
+    /** A scheduled backup has failed. */
+    public void notSaved(long now) {
+        if (renewal != null) {
+            renewal.firstBackup.failed(calls.problem().isEmpty());
+        }
+        proceed(now);
     }
 
     /** Returns whether {@link #close} can end the cluster. An older one has no record. */
@@ -639,13 +583,12 @@ public final class Arbitration implements Permit {
 
     /** An outage stops no restart, unless the files need the record to be of any use. */
     private void start() {
-        Kind kind = note == null ? Kind.RECORDED : note.kind();
         if (seen.cluster() == 0) {
             phase = Phase.FOUNDING;
             effects.start();
         } else if (note != null && note.isUnclaimed()) {
             phase = Phase.CLAIMING;
-        } else if (kind != Kind.RECORDED) {
+        } else if (note != null && !note.isRecorded()) {
             phase = Phase.RESTORED;
         } else if ((calls.isKnown() || !calls.problem().isEmpty()) && !isReplaced()) {
             phase = Phase.SERVING;
@@ -731,9 +674,9 @@ public final class Arbitration implements Permit {
                     return why;
                 }
             }
-            if (isForming()) {
-                return whyNoCommands();
-            }
+        }
+        if (isForming()) {
+            return whyNoCommands();
         }
         if (!hasTested) {
             testIfDue(now);
@@ -769,7 +712,7 @@ public final class Arbitration implements Permit {
     }
 
     private GenerationNote noteOf(ClusterRecord record) {
-        return GenerationNote.of(Kind.RECORDED, settings.place(), record);
+        return GenerationNote.of(calls.isForming(record.cluster) ? Kind.HELD : Kind.RECORDED, settings.place(), record);
     }
 
     private boolean store(GenerationNote next) {
@@ -783,6 +726,7 @@ public final class Arbitration implements Permit {
                 ? new Renewal(settings, process, store.term(), now)
                 : renewal;
         renewal = own;
+        own.firstBackup.look(effects.backupProgress(), calls.problem().isEmpty(), now);
         ClusterRecord record = isCurrent() ? calls.record() : adopted(store);
         boolean isBehind = record != null && (own.isOutranked(record) || own.isImage(record, store));
         behindNanos = !isBehind ? null : behindNanos == null ? Long.valueOf(now) : behindNanos;
@@ -870,7 +814,7 @@ public final class Arbitration implements Permit {
         long continued = former == null ? drawn : ClusterIdLineage.successorOf(former.cluster, drawn);
         ClusterRecord next = first(former, isRestored ? seen.cluster() : fromReplica ? continued : drawn);
         next.state = fromReplica ? State.OPEN : State.FORMING;
-        next.owesBackup = isRestored;
+        next.owesBackup |= isRestored;
         claimed = next;
         Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
         note = new GenerationNote(

@@ -118,6 +118,7 @@ public final class ClusterRecord {
             next.backup = former.backup;
             next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
+            next.owesBackup = former.owesBackup();
             next.formers.add(former.cluster);
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
@@ -206,7 +207,21 @@ public final class ClusterRecord {
 
     /** Returns whether the cluster has to wait for its first voters or its first backup. */
     boolean holdsCommands() {
-        return state == State.FORMING || (state == State.OPEN && owesBackup);
+        return state == State.FORMING || owesBackup();
+    }
+
+    public boolean owesBackup() {
+        return owesBackup && state != State.CLOSED;
+    }
+
+    /** Returns whether a cluster that has owed a backup goes on without one. */
+    public boolean hasGivenBackupUp() {
+        return !owesBackup && (backup == null || backup.cluster() != cluster);
+    }
+
+    /** Returns whether a claim has begun the first cluster of the store, and without a backup. */
+    public boolean hasBegunEmpty() {
+        return generation == 1 && beganMicros != 0 && backup == null;
     }
 
     /** Returns whether the cluster had committed more than a backup of it has. */

@@ -21,7 +21,7 @@ final class FileTest {
     private static final int MOST_OPEN = 3;
 
     private final RecordCalls calls;
-    private final Arbitration.Effects effects;
+    private final ArbitrationEffects effects;
     private int open;
     private boolean isAwaited;
     private long nextNanos;
@@ -33,7 +33,7 @@ final class FileTest {
 
     private long index;
 
-    FileTest(RecordCalls calls, Arbitration.Effects effects, long now) {
+    FileTest(RecordCalls calls, ArbitrationEffects effects, long now) {
         this.calls = calls;
         this.effects = effects;
         nextNanos = now;

@@ -20,6 +20,8 @@ public record GenerationNote(
     public enum Kind {
         /** A record has named the cluster. */
         RECORDED('r'),
+        /** The same, but it has let no command in yet, so an outage of the arbiter lets none in. */
+        HELD('h'),
         /** The node has built the cluster from its replica, and no record names it yet. */
         UNCLAIMED('u'),
         /** The same for a cluster from a backup or an empty store, which can be built again. */
@@ -57,6 +59,11 @@ public record GenerationNote(
     /** Returns whether there is a note, and a person has made its cluster. */
     public static boolean isRestored(@Nullable GenerationNote note) {
         return note != null && note.kind == Kind.RESTORED;
+    }
+
+    /** Returns whether a record has named the cluster, and its replica may run. */
+    public boolean isRecorded() {
+        return kind == Kind.RECORDED || kind == Kind.HELD;
     }
 
     /** Returns whether the node has built the cluster, and has not found it in the record yet. */

@@ -20,14 +20,14 @@ final class LeadPassing {
     private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
 
     private final RecordCalls calls;
-    private final Arbitration.Effects effects;
+    private final ArbitrationEffects effects;
     private final RandomGenerator random;
     private long workedNanos;
 
     /** A mark shows no call that hangs, so each second choice of an outage is among all voters. */
     private boolean trustsMarks = true;
 
-    LeadPassing(RecordCalls calls, Arbitration.Effects effects, RandomGenerator random, long now) {
+    LeadPassing(RecordCalls calls, ArbitrationEffects effects, RandomGenerator random, long now) {
         this.calls = calls;
         this.effects = effects;
         this.random = random;

@@ -61,7 +61,7 @@ final class RecordCalls {
 
     private static final long RETRY_NANOS = SECOND;
 
-    private final Arbitration.Effects effects;
+    private final ArbitrationEffects effects;
     private final RandomGenerator random;
     private Call call = Call.NONE;
     private long sentNanos;
@@ -112,7 +112,7 @@ final class RecordCalls {
     /** Whether the problem is one of writing, which a read does not refute. */
     private boolean failsWrites;
 
-    RecordCalls(Arbitration.Effects effects, RandomGenerator random, long now) {
+    RecordCalls(ArbitrationEffects effects, RandomGenerator random, long now) {
         this.effects = effects;
         this.random = random;
         lookedNanos = now;
@@ -190,6 +190,12 @@ final class RecordCalls {
 
     boolean permits(long cluster, long now) {
         return permit.covers(cluster, now);
+    }
+
+    /** An earlier process has last found a record that let no command in. */
+    void wasForming(GenerationNote note) {
+        forming = ClusterRecord.after(null, note.cluster(), note.store());
+        forming.generation = note.generation();
     }
 
     /** Returns whether the record may still say that this cluster has taken no command. */

@@ -14,15 +14,13 @@ final class Renewal {
 
     private static final long ROUND_NANOS = 2 * RecordCalls.SECOND;
 
-    /** A store that is too large for its arbiter must take the commands that shrink it. */
-    private static final int FIRST_BACKUP_TRIES = 3;
+    final FirstBackup firstBackup;
 
     private final Arbitration.Settings settings;
     private final long process;
     private final long term;
     private boolean hasWritten;
     private boolean hasOpened;
-    private int failedBackups;
     private long writtenNanos;
     private long roundNanos;
 
@@ -42,6 +40,7 @@ final class Renewal {
 
     Renewal(Arbitration.Settings settings, long process, long term, long now) {
         roundNanos = now;
+        firstBackup = new FirstBackup(now);
         this.settings = settings;
         this.process = process;
         this.term = term;
@@ -57,11 +56,6 @@ final class Renewal {
 
     void tested(long index) {
         testedIndex = index;
-    }
-
-    /** Returns whether the cluster waits no longer for its first backup from now on. */
-    boolean backupFailed() {
-        return ++failedBackups == FIRST_BACKUP_TRIES;
     }
 
     boolean covers(QuietTimes reliance) {
@@ -100,7 +94,7 @@ final class Renewal {
     }
 
     private boolean owesBackup(ClusterRecord record) {
-        return record.owesBackup && failedBackups < FIRST_BACKUP_TRIES;
+        return record.owesBackup && !firstBackup.isGivenUp();
     }
 
     private boolean hasGrown(ClusterRecord record, ReplicaFacts store) {

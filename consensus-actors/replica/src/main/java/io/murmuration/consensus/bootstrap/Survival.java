@@ -20,12 +20,12 @@ final class Survival {
     private static final long WITHOUT_STORE_NANOS = 6 * SECOND;
 
     private final RecordCalls calls;
-    private final Arbitration.Effects effects;
+    private final ArbitrationEffects effects;
 
     /** Since when each group of two voters has had no leader. */
     private final SortedMap<String, Long> missing = new TreeMap<>();
 
-    Survival(RecordCalls calls, Arbitration.Effects effects) {
+    Survival(RecordCalls calls, ArbitrationEffects effects) {
         this.calls = calls;
         this.effects = effects;
     }

@@ -42,6 +42,9 @@ public interface ArbiterCalls {
     /** Returns the time of the wall clock, for the record. */
     long wallMicros();
 
+    /** Returns a number that changes while a scheduled backup advances. */
+    long backupProgress();
+
     /**
      * Reads the record.
      *

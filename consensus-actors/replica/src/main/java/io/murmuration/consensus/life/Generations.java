@@ -3,6 +3,7 @@ package io.murmuration.consensus.life;
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.Arbitration.Phase;
+import io.murmuration.consensus.bootstrap.ArbitrationEffects;
 import io.murmuration.consensus.bootstrap.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link Arbitration} of a transient node, through all clusters that it belongs to. */
-final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Permit {
+final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Permit {
 
     private static final Duration SOON = Duration.ofMillis(100);
     private static final Duration TRANSFER = Duration.ofSeconds(2);
@@ -67,6 +68,9 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     private boolean wasSlow;
     private long loggedNanos;
     private String loss = "";
+
+    /** The cluster that has waited for its first backup at the last report; 0 for none. */
+    private long owing;
 
     Generations(NodeLife life, ArbiterCalls arbiter) {
         this.life = life;
@@ -249,6 +253,14 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
                 process.log(Level.WARN, "acknowledged writes may be lost, as this cluster continues from " + loss);
             }
         }
+        ClusterRecord record = core.record();
+        if (record != null && record.cluster() == owing && record.hasGivenBackupUp()) {
+            process.log(
+                    Level.WARN,
+                    "the new cluster takes writes although its first backup fails or hangs, so a crash can undo a"
+                            + " restore or the choice of a backup");
+        }
+        owing = record != null && record.owesBackup() ? record.cluster() : 0;
         arbiter.report(core);
         life.arbitrated();
     }
@@ -474,13 +486,12 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     void notSaved() {
-        if (core.notSaved()) {
-            process.log(
-                    Level.WARN,
-                    "the new cluster takes writes although its first backup keeps failing, so a crash can undo a"
-                            + " restore or the choice of a backup");
-            lookSoon();
-        }
+        pass(Arbitration::notSaved);
+    }
+
+    @Override
+    public long backupProgress() {
+        return arbiter.backupProgress();
     }
 
     @Override

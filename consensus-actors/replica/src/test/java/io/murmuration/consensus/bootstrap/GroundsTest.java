@@ -29,8 +29,8 @@ class GroundsTest {
                     "store", 5, 9, "learner", 0, 4, 9, 9, 1, 9, 0, false, List.of(), 1)
             .with(new GroupStatus.LogAccount(true, 4, List.of(), 1));
 
-    private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
+    private final ArbitrationEffects nothing = (ArbitrationEffects) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ArbitrationEffects.class}, (proxy, method, all) -> null);
     private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
     private Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
     private Survey survey = new Survey(List.of());

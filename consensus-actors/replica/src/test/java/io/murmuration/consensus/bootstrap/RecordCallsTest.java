@@ -44,9 +44,9 @@ class RecordCallsTest {
             """;
 
     private final List<String> done = new ArrayList<>();
-    private final Arbitration.Effects effects = (Arbitration.Effects) Proxy.newProxyInstance(
+    private final ArbitrationEffects effects = (ArbitrationEffects) Proxy.newProxyInstance(
             getClass().getClassLoader(),
-            new Class<?>[] {Arbitration.Effects.class},
+            new Class<?>[] {ArbitrationEffects.class},
             (proxy, method, all) -> done.add(method.getName()) && isWritable());
     private final RecordCalls calls = new RecordCalls(effects, new SplittableRandom(1), 0);
 

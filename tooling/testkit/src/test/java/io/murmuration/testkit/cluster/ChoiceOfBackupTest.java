@@ -143,6 +143,54 @@ class ChoiceOfBackupTest {
     }
 
     @Test
+    void norAfterARestartInAnOutageWithoutALease() throws IOException {
+        String noLease = "murmuration.consensus.arbiter.lease = 0s";
+        Instance restored = restoreOverALaterState();
+        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
+        FillableArbiter.fill(folder);
+        platform.crash(platform.running);
+        Instance unleased = platform.restart(restored, noLease);
+        platform.pass(Duration.ofSeconds(2));
+        platform.crash(platform.running);
+        FillableArbiter.takeAway(folder, false);
+
+        Instance again = platform.restart(unleased, noLease);
+        platform.pass(A_WHILE);
+        var early = again.coordination.kv().put("other", "any").toCompletableFuture();
+        platform.pass(A_WHILE);
+
+        assertThat(early).isCompletedExceptionally();
+        assertThat(again.waiting).contains("arbiter");
+        FillableArbiter.free(folder);
+        write(again);
+        assertNextClusterHas("good");
+    }
+
+    @Test
+    void backupsThatArePutBackDoNotReplaceAnEmptyStoreSilently() throws IOException {
+        List<String> bad = runClusterWith("bad");
+        moveBackupsAwayBut(List.of());
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path record :
+                    files.filter(each -> each.toString().contains(".record")).toList()) {
+                Files.move(record, away.resolve(record.getFileName()));
+            }
+        }
+        FillableArbiter.fill(folder);
+        write(platform.start(1).get(0));
+        platform.crash(platform.running);
+        FillableArbiter.free(folder);
+        for (String name : bad) {
+            Files.move(away.resolve(name), folder.resolve(name));
+        }
+
+        Instance next = platform.launch(1, "").get(0);
+        platform.pass(A_WHILE.multipliedBy(3));
+
+        assertThat(next.waiting).contains("is newer than the record");
+    }
+
+    @Test
     void aStoreThatDoesNotFitIntoItsArbiterStillTakesWrites() throws IOException {
         Instance restored = restoreOverALaterState();
         platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));

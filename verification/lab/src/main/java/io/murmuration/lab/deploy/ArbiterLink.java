@@ -58,6 +58,12 @@ final class ArbiterLink implements ArbiterCalls {
         return world.wallMicros();
     }
 
+    /** Each backup here ends or fails in one step. */
+    @Override
+    public long backupProgress() {
+        return 0;
+    }
+
     private void call(Call call, Consumer<String> failed) {
         SplittableRandom random = node.random;
         int luck = world.troubles.isArbiterShaky() ? random.nextInt(6) : -1;

@@ -70,6 +70,9 @@ final class Judge {
 
         int failedBackups;
 
+        /** Whether it continues a replica of a cluster that had yet to write its first backup. */
+        boolean hasInheritedDuty;
+
         /** Its writes after this revision were lost with good reason. */
         long keptUpTo = Long.MAX_VALUE;
 
@@ -354,6 +357,7 @@ final class Judge {
         }
         world.tally().add(Count.RECOVERIES, recoveries.contains(id) ? 1 : 0);
         world.tally().add(Count.CLUSTERS_FROM_REPLICA, record.state() == ClusterRecord.State.OPEN ? 1 : 0);
+        cluster(id).hasInheritedDuty = newest != 0 && byReplica.contains(id) && owesBackup(newest);
         newest = id;
         cluster(id).unableNanos = world.nowNanos();
     }
@@ -423,6 +427,11 @@ final class Judge {
                         || (origin != null && !origin.backup().isEmpty() && !origin.isFinal()));
     }
 
+    private boolean owesBackup(long id) {
+        Cluster cluster = cluster(id);
+        return (mayBeChosen(id) || cluster.hasInheritedDuty) && cluster.backedUp == 0 && cluster.failedBackups < 3;
+    }
+
     void tookFileOf(Pod pod) {
         fileNanos.put(pod.name, world.nowNanos());
     }
@@ -479,7 +488,7 @@ final class Judge {
             return;
         }
         Invariant.CHOICE_SAVED.require(
-                !mayBeChosen(cluster) || cluster(cluster).backedUp > 0 || cluster(cluster).failedBackups >= 3,
+                !owesBackup(cluster),
                 () -> "cluster " + shown(cluster) + " has acknowledged " + write.key() + " without a backup");
         Invariant.TOKENS_RISE.require(
                 revision > write.floor() && tokens.add(revision),

@@ -82,7 +82,7 @@ final class DeploymentBugs {
                     .at("bootstrap.ClusterRecord", "owesBackup |= from != null && !hasStore;", "")
                     .foundBy("CHOICE_SAVED"),
             Bug.of("arbiter", "a restored cluster takes writes before it has a backup")
-                    .at("bootstrap.Arbitration", "next.owesBackup = isRestored;", "")
+                    .at("bootstrap.Arbitration", "next.owesBackup |= isRestored;", "")
                     .foundBy("CHOICE_SAVED"),
             Bug.of("arbiter", "a node that joins trusts what it has read before")
                     .at("bootstrap.Arbitration", "calls.doubt(now);", "")

@@ -280,7 +280,8 @@ public final class TransientBackups {
             return null;
         }
         // The first record of a cluster of milestone 4 names no backup, and no former cluster.
-        boolean isOrigin = record.backup() == null && clusters().follows(record.cluster(), cluster);
+        boolean isOrigin =
+                record.backup() == null && !record.hasBegunEmpty() && clusters().follows(record.cluster(), cluster);
         if (cluster != record.cluster() && !isOrigin && !clusters().follows(cluster, record.cluster())) {
             if (recorded(record.cluster()) != record.cluster()) {
                 throw new IOException("another node has founded a cluster meanwhile");

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -46,6 +47,7 @@ final class ArbiterClient implements ArbiterCalls {
     private final ArbiterWatch watch;
     private final Executor aside;
     private final LongSupplier wallMicros;
+    private final AtomicLong progress = new AtomicLong();
 
     /** Whether the arbiter has passed its test. One call runs at a time. */
     private volatile boolean isTested;
@@ -238,6 +240,11 @@ final class ArbiterClient implements ArbiterCalls {
         return wallMicros.getAsLong();
     }
 
+    @Override
+    public long backupProgress() {
+        return progress.get();
+    }
+
     private boolean isInCrashLoop() {
         return rollbacks().areLoop(wallMicros());
     }
@@ -304,7 +311,7 @@ final class ArbiterClient implements ArbiterCalls {
                     throw new IOException(whyNoBackup);
                 }
                 backups.refuseIfForeign(backup, recorded());
-                Written written = backups.save(backup, bytes -> {});
+                Written written = backups.save(backup, _ -> progress.incrementAndGet());
                 boolean replaces =
                         isAwaited() && missing.containsAll(backup.head().missing());
                 missing = backup.head().missing();

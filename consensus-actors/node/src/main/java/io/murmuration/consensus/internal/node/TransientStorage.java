@@ -464,7 +464,7 @@ final class TransientStorage {
         GenerationNote note = directory.note();
         if (former != null
                 && note != null
-                && note.kind() == GenerationNote.Kind.RECORDED
+                && note.isRecorded()
                 && hasIdleGroups()
                 && isBackupReadable(former.cluster())) {
             leaveLogs(former.cluster(), node, true);
