@@ -261,66 +261,75 @@ final class ArbiterClient implements ArbiterCalls {
 
     /** Returns where the leader's scheduled backups go. The callbacks run in the actor. */
     BackupPlace backups(Consumer<StoredBackup> saved, Runnable notSaved) {
-        return new BackupPlace() {
+        return new Scheduled(saved, notSaved);
+    }
 
-            // The last one in a crash loop. The next replaces it, so that older ones stay.
-            private @Nullable Saved extra;
+    private final class Scheduled implements BackupPlace {
 
-            // The groups that it misses. It stays if the next one misses another.
-            private List<String> missing = List.of();
+        private final Consumer<StoredBackup> saved;
+        private final Runnable notSaved;
 
-            @Override
-            public Optional<Instant> newest() throws IOException {
-                return backups.newest();
+        // The last one in a crash loop. The next replaces it, so that older ones stay.
+        private @Nullable Saved extra;
+
+        // The groups that it misses. It stays if the next one misses another.
+        private List<String> missing = List.of();
+
+        Scheduled(Consumer<StoredBackup> saved, Runnable notSaved) {
+            this.saved = saved;
+            this.notSaved = notSaved;
+        }
+
+        @Override
+        public Optional<Instant> newest() throws IOException {
+            return backups.newest();
+        }
+
+        @Override
+        public boolean isOwed() {
+            return owesBackup;
+        }
+
+        @Override
+        public void failed() {
+            node.execute(notSaved);
+        }
+
+        @Override
+        public boolean has(Backup backup) {
+            Saved newest = named;
+            return newest != null && backups.isSame(newest, backup);
+        }
+
+        @Override
+        public List<FormerGroups.Copy> find(List<Wanted> logs, @Nullable Path folder) throws IOException {
+            return backups.insisting(() -> false).find(logs, folder);
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return isInCrashLoop();
+        }
+
+        @Override
+        public OfferFiles offers() {
+            return backups.offers();
+        }
+
+        @Override
+        public String save(Backup backup) throws IOException {
+            if (!whyNoBackup.isEmpty()) {
+                throw new IOException(whyNoBackup);
             }
-
-            @Override
-            public boolean isOwed() {
-                return owesBackup;
-            }
-
-            @Override
-            public void failed() {
-                node.execute(notSaved);
-            }
-
-            @Override
-            public boolean has(Backup backup) {
-                Saved newest = named;
-                return newest != null && backups.isSame(newest, backup);
-            }
-
-            @Override
-            public List<FormerGroups.Copy> find(List<Wanted> logs, @Nullable Path folder) throws IOException {
-                return backups.insisting(() -> false).find(logs, folder);
-            }
-
-            @Override
-            public boolean isAwaited() {
-                return isInCrashLoop();
-            }
-
-            @Override
-            public OfferFiles offers() {
-                return backups.offers();
-            }
-
-            @Override
-            public String save(Backup backup) throws IOException {
-                if (!whyNoBackup.isEmpty()) {
-                    throw new IOException(whyNoBackup);
-                }
-                backups.refuseIfForeign(backup, recorded());
-                Written written = backups.save(backup, _ -> progress.incrementAndGet());
-                boolean replaces =
-                        isAwaited() && missing.containsAll(backup.head().missing());
-                missing = backup.head().missing();
-                Written next = replaces && extra != null ? written.replacing(extra) : written;
-                extra = isAwaited() ? written.saved() : null;
-                node.execute(() -> saved.accept(new Kept(next, backup.revision())));
-                return backups.locate(next.saved().file());
-            }
-        };
+            backups.refuseIfForeign(backup, recorded());
+            Written written = backups.save(backup, _ -> progress.incrementAndGet());
+            boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
+            missing = backup.head().missing();
+            Written next = replaces && extra != null ? written.replacing(extra) : written;
+            extra = isAwaited() ? written.saved() : null;
+            node.execute(() -> saved.accept(new Kept(next, backup.revision())));
+            return backups.locate(next.saved().file());
+        }
     }
 
     /** Stores the last backup of this node, and passes null if that fails. */
