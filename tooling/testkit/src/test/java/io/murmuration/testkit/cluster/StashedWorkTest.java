@@ -2,6 +2,7 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.Terminated;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -238,13 +240,100 @@ class StashedWorkTest {
 
     @Test
     void tellsOutlastTwoBackoffsOfTheBehaviorThatGetsTheStash() {
-        behavior = entity -> loading(
-                entity,
-                Behaviors.supervise(ready(entity)).onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)));
+        behavior = entity -> loading(entity, withBackoff(ready(entity)));
         tell("throw", "a", "throw", "b", "open");
         settle();
 
         assertThat(handled).containsExactly("throw", "a", "throw", "b");
+    }
+
+    private static Behavior<String> withBackoff(Behavior<String> inner) {
+        return Behaviors.supervise(inner).onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0));
+    }
+
+    @Test
+    void alsoAfterThatBehaviorHasEmptiedAStashOfItsOwn() {
+        behavior = entity -> loading(
+                entity,
+                withBackoff(Behaviors.withStash(
+                        10,
+                        stash -> Behaviors.receiveMessage(message -> {
+                            if (message.equals("flush")) {
+                                return Guards.unstashAll(stash, ready(entity));
+                            }
+                            handle(entity, message);
+                            return Behaviors.same();
+                        }))));
+        tell("flush", "throw", "a", "throw", "b", "open");
+        settle();
+
+        assertThat(handled).containsExactly("throw", "a", "throw", "b");
+    }
+
+    @Test
+    void tellsKeepTheirOrderIfOneThatIsUnstashedToSameMakesTheActorPersistent() {
+        behavior = entity -> loading(entity, Behaviors.withStash(10, stash -> {
+            AtomicBoolean isLocked = new AtomicBoolean(true);
+            return Behaviors.receiveMessage(message -> {
+                if (message.equals("unlock")) {
+                    isLocked.set(false);
+                    return Guards.unstashAll(stash, Behaviors.same());
+                } else if (isLocked.get()) {
+                    stash.stash(message);
+                    return Behaviors.same();
+                }
+                return new Gate(entity, true);
+            });
+        }));
+        tell("open", "create", "a", "b", "c", "unlock", "d");
+
+        assertThat(handled).containsExactly("a", "b", "c", "d");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theEndOfAChildComesAfterTheMessagesThatWaitForABackoff(boolean stopsChildren) {
+        behavior = entity -> Behaviors.setup(context -> {
+            ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
+            context.watch(helper);
+            Behavior<String> work = Behaviors.receive(String.class)
+                    .onAnyMessage(message -> {
+                        if (message.equals("throw") && stopsChildren) {
+                            context.spawnAnonymous(Behaviors.empty());
+                        }
+                        helper.tell("stop");
+                        handle(entity, message);
+                        return Behaviors.same();
+                    })
+                    .onSignal(Terminated.class, _ -> handled.add("ended") ? Behaviors.same() : Behaviors.stopped())
+                    .build();
+            return loading(
+                    entity,
+                    Behaviors.supervise(work)
+                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
+                                    .withStopChildren(stopsChildren)));
+        });
+        tell("throw", "a", "b", "open");
+
+        // A restart that stops the children ends their watches too.
+        assertThat(handled).isEqualTo(stopsChildren ? List.of("throw", "a", "b") : List.of("throw", "a", "b", "ended"));
+    }
+
+    @Test
+    void anEntityIsNotIdleWhileItWorksThroughItsStash() {
+        EntityRef<String> busy = cluster.node(1)
+                .coordination()
+                .entities(EntityType.of("busy", String.class, 1, entity -> loading(entity, new Gate(entity, true)))
+                        .withIdleTimeout(SECOND.multipliedBy(2))
+                        .withStopMessage("bye", SECOND))
+                .entity("ann");
+        List<String> writes =
+                IntStream.range(0, 100).mapToObj(i -> "write " + i).toList();
+        writes.forEach(busy::tell);
+        busy.tell("open");
+        settle();
+
+        assertThat(handled).containsSequence(writes);
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.Signal;
+import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import akka.actor.typed.internal.StashBufferImpl;
@@ -17,6 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import scala.Product;
+import scala.Tuple2;
+import scala.collection.Set;
 
 /**
  * Says when Akka would only stash a message: while a persistent actor recovers or writes, and while
@@ -137,9 +142,19 @@ final class AkkaStash {
         return innermost(behavior).getClass().getName();
     }
 
-    /** Returns the behavior behind the outermost interceptor. */
-    static Behavior<Object> inside(Behavior<?> intercepted) {
-        return ((InterceptorImpl<?, ?>) intercepted).nestedBehavior().unsafeCast();
+    /** Gives a signal to the behavior behind the guard of an actor. */
+    static Behavior<Object> signal(TypedActorContext<Object> actor, Signal signal) {
+        Behavior<?> inside = ((InterceptorImpl<?, ?>) actor.asScala().currentBehavior()).nestedBehavior();
+        return Behavior.interpretSignal(inside.unsafeCast(), actor, signal);
+    }
+
+    /** Returns whether a supervisor waits for the end of this child before it restarts its actor. */
+    static boolean awaits(Behavior<?> behavior, ActorRef<?> child) {
+        return behavior instanceof InterceptorImpl<?, ?> outer
+                && ((restartOf(outer.interceptor()) instanceof Tuple2<?, ?> restart
+                                && restart._2() instanceof Set<?> children
+                                && children.exists(child::equals))
+                        || awaits(outer.nestedBehavior(), child));
     }
 
     private static Behavior<?> innermost(Behavior<?> behavior) {
@@ -158,7 +173,7 @@ final class AkkaStash {
 
     static boolean isInBackoff(Behavior<?> behavior) {
         return behavior instanceof InterceptorImpl<?, ?> outer
-                && (waits(outer.interceptor()) || isInBackoff(outer.nestedBehavior()));
+                && (restartOf(outer.interceptor()) != null || isInBackoff(outer.nestedBehavior()));
     }
 
     /**
@@ -187,9 +202,10 @@ final class AkkaStash {
         return !before.entrySet().containsAll(restartsOf(behavior).entrySet());
     }
 
-    private static boolean waits(Object interceptor) {
+    /** Returns the stash and the children of a supervisor that waits to restart; else null. */
+    private static @Nullable Object restartOf(Object interceptor) {
         try {
-            return interceptor instanceof RestartSupervisor && RESTARTING.get(interceptor) != null;
+            return interceptor instanceof RestartSupervisor ? RESTARTING.get(interceptor) : null;
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

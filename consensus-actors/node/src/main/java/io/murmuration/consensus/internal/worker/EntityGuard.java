@@ -74,6 +74,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** Whether {@link Resume} is in the mailbox. */
     private boolean resumes;
 
+    /** Whether the region knows that deferred messages keep it from being idle. */
+    private boolean isAtWork;
+
     /** Whether a persistent actor writes for the last message, which ends with that write. */
     private boolean writes;
 
@@ -339,8 +342,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         run.busy().enter();
         run.begin(this);
-        Thread outer = thread;
-        thread = Thread.currentThread();
+        Thread outer = enter();
         try {
             if (!isValid()) {
                 return expired();
@@ -364,6 +366,16 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         }
     }
 
+    /** Returns the thread that is in the actor already, as when it unstashes to same. */
+    private @Nullable Thread enter() {
+        Thread outer = thread;
+        thread = Thread.currentThread();
+        if (outer == null && stashed != null) {
+            stashed.begins();
+        }
+        return outer;
+    }
+
     /** Returns the message whose turn it is; null if all have to wait. */
     private @Nullable Object due(Object message, Behavior<Object> current) {
         if (message == Resume.INSTANCE) {
@@ -372,9 +384,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         } else if ((!holds() && !AkkaStash.wouldTake(current)) || AkkaStash.isOwn(message)) {
             return message;
         }
+        hold(message);
+        return null;
+    }
+
+    private void hold(Object message) {
         held = held == null ? new ArrayDeque<>(2) : held;
         held.add(message);
-        return null;
     }
 
     private boolean holds() {
@@ -393,6 +409,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /** What the actor has handled may have ended its write or its backoff. */
     private Behavior<Object> resume(TypedActorContext<Object> context, Behavior<Object> next) {
+        if (isAtWork != (stashed != null && stashed.hasDeferred())) {
+            isAtWork = !isAtWork;
+            run.region.asks(entity, isAtWork);
+        }
         if (!holds() || !Behavior.isAlive(next)) {
             return next;
         }
@@ -441,7 +461,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 ? null
                 : stashed.takes(message, context.asScala().currentBehavior());
         Behavior<Object> next = Behavior.start(
-                message instanceof Deferred due ? passOn(context, due) : target.apply(context, message), context);
+                switch (message) {
+                    case Deferred due -> passOn(context, due);
+                    case Terminated ended -> AkkaStash.signal(context, ended);
+                    default -> target.apply(context, message);
+                },
+                context);
         if (took != null) {
             took.accept(next);
         }
@@ -450,11 +475,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /** Gives an element back to its guard. A restart around that drops it, like its stash. */
     private Behavior<Object> passOn(TypedActorContext<Object> context, Deferred due) {
-        Behavior<Object> inside = AkkaStash.inside(context.asScala().currentBehavior());
-        Behavior<Object> next = Behavior.interpretSignal(inside, context, due);
+        Behavior<Object> next = due.isLeftBehind() ? Behaviors.same() : AkkaStash.signal(context, due);
         if (!due.hasReturned) {
             int count = Objects.requireNonNull(stashed).dropWith(due);
             UnstashGuard.logDropped(context.asJava().getSelf(), count, "a supervisor has restarted its actor");
+        } else if (Behavior.isUnhandled(next)) {
+            context.asScala().onUnhandled(due.element);
         }
         return Behavior.isUnhandled(next) ? Behaviors.same() : next;
     }
@@ -585,11 +611,16 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         run.busy().enter(signal);
         run.begin(this);
-        Thread outer = thread;
-        thread = Thread.currentThread();
+        Thread outer = enter();
         try {
             if (signal instanceof Terminated && !isValid()) {
                 return expired();
+            } else if (signal instanceof Terminated ended
+                    && holds()
+                    && !AkkaStash.awaits(context.asScala().currentBehavior(), ended.ref())) {
+                // It must not overtake the last messages of that actor.
+                hold(ended);
+                return Behaviors.same();
             } else if (signal instanceof PostStop) {
                 failStashed(
                         context, "its entity has stopped with it in a stash, or within an unstashAll without Guards");

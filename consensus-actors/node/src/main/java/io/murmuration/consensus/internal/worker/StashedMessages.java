@@ -187,6 +187,11 @@ final class StashedMessages {
         return all.isEmpty() && unconfirmed == null && deferred.isEmpty();
     }
 
+    /** The actor begins a message or a signal of its mailbox. */
+    void begins() {
+        newlyDeferred = 0;
+    }
+
     void defer(Deferred element) {
         deferred.add(newlyDeferred++, element);
     }
@@ -339,7 +344,6 @@ final class StashedMessages {
         restarts = AkkaStash.restartsOf(now);
         inHand = null;
         isUnsure = false;
-        newlyDeferred = 0;
         if (!AkkaStash.wouldTake(now)) {
             all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
         }

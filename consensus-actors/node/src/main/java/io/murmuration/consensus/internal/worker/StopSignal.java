@@ -3,7 +3,6 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
-import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.PoisonPill$;
 import akka.actor.typed.javadsl.Behaviors;
 
@@ -34,15 +33,13 @@ final class StopSignal {
 
     /** Gives the signal to the actor below its guard, and returns how that goes on. */
     static Behavior<Object> give(TypedActorContext<Object> context, WorkerSettings<?> settings) {
-        Behavior<Object> actor = ((InterceptorImpl<?, ?>) context.asScala().currentBehavior())
-                .nestedBehavior()
-                .unsafeCast();
-        Behavior<Object> next = Behavior.start(Behavior.interpretSignal(actor, context, SIGNAL), context);
+        Behavior<Object> next = Behavior.start(AkkaStash.signal(context, SIGNAL), context);
         if (Behavior.isUnhandled(next)) {
             return Behaviors.stopped();
-        } else if (!Behavior.isAlive(next) || AkkaStash.isPersistent(actor)) {
+        } else if (!Behavior.isAlive(next)
+                || AkkaStash.isPersistent(context.asScala().currentBehavior())) {
             return next;
-        } else if (!Behavior.isUnhandled(Behavior.interpretSignal(actor, context, new Unknown()))) {
+        } else if (!Behavior.isUnhandled(AkkaStash.signal(context, new Unknown()))) {
             return Behaviors.stopped();
         }
         context.asJava().scheduleOnce(settings.stopDeadline(), context.asJava().getSelf(), new Deadline());

@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.UnstashException;
@@ -43,6 +44,10 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
             this.element = element;
             this.guard = guard;
         }
+
+        boolean isLeftBehind() {
+            return guard != null && guard.isReplaced;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(UnstashGuard.class);
@@ -56,6 +61,12 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     /** How many of its elements are {@link Deferred}. */
     private int deferred;
 
+    /** It stays meanwhile, as a restart within the unstashing would take an inner guard away. */
+    private boolean isUnstashing = true;
+
+    /** Whether a supervisor around it has restarted the actor. */
+    private boolean isReplaced;
+
     private UnstashGuard(Leadership leadership, StashBuffer<?> stash) {
         super(Object.class);
         this.leadership = leadership;
@@ -64,13 +75,15 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
 
     public static <M> Behavior<M> unstashAll(StashBuffer<M> stash, Behavior<M> behavior, Leadership leadership) {
         Behavior<Object> any = behavior.unsafeCast();
+        UnstashGuard guard = new UnstashGuard(leadership, stash);
         try {
-            return stash.unstashAll(Behaviors.intercept(() -> new UnstashGuard(leadership, stash), any)
-                    .narrow());
+            return stash.unstashAll(Behaviors.intercept(() -> guard, any).narrow());
         } catch (Throwable e) {
             // The supervisor that catches this may be gone when the actor returns.
             EntityGuard.unstashingFailed(e instanceof UnstashException<?> wrapper ? wrapper.cause() : e);
             throw e;
+        } finally {
+            guard.isUnstashing = false;
         }
     }
 
@@ -89,6 +102,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
             deferred--;
             return pass(context, due.element, () -> Behavior.interpretMessage(current, context, due.element));
         }
+        isReplaced |= signal instanceof PreRestart;
         return note(Behavior.start(target.apply(context, signal), context));
     }
 
@@ -196,6 +210,6 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     /** Akka drops a guard with the same one inside it, so they do not pile up. */
     @Override
     public boolean isSame(BehaviorInterceptor<Object, Object> other) {
-        return deferred == 0 && ((Object) other) instanceof UnstashGuard;
+        return !isUnstashing && deferred == 0 && ((Object) other) instanceof UnstashGuard;
     }
 }
