@@ -292,7 +292,8 @@ public final class Arbitration implements Permit {
 
     @Override
     public String whyNoCommands() {
-        return calls.whyForming(seen.cluster(), settings.firstVoters());
+        String why = calls.whyForming(seen.cluster(), settings.firstVoters());
+        return why.isEmpty() || problem().isEmpty() ? why : why + "; the arbiter does not work: " + problem();
     }
 
     private boolean isForming() {
@@ -649,6 +650,9 @@ public final class Arbitration implements Permit {
         }
         leadPassing.look(seen, now);
         ReplicaFacts store = seen.store();
+        if (store != null && store.voters().stream().anyMatch(each -> each.replica() != store.replica())) {
+            calls.doubtForming();
+        }
         if (store != null && store.leads()) {
             renew(store, now);
         } else {

@@ -60,6 +60,9 @@ public final class ClusterRecord {
      */
     boolean owesBackup;
 
+    /** Any other cluster without a backup has a store from elsewhere, as after a move. */
+    boolean hasBegunEmpty;
+
     /** When the cluster was claimed, by the wall clock of its claimant; 0 if it never was. */
     long beganMicros;
 
@@ -133,6 +136,7 @@ public final class ClusterRecord {
     void begin(@Nullable Saved from, String lost, long wallMicros, @Nullable ClusterRecord former) {
         loss = lost;
         beganMicros = wallMicros;
+        hasBegunEmpty = state == State.FORMING && from == null;
         backup = from == null ? backup : from;
         isWhole = state == State.FORMING && lost.isEmpty();
         // A backup may lack writes of groups, and still have all of the store.
@@ -219,9 +223,9 @@ public final class ClusterRecord {
         return !owesBackup && (backup == null || backup.cluster() != cluster);
     }
 
-    /** Returns whether a claim has begun the first cluster of the store, and without a backup. */
+    /** Returns whether the cluster has begun with an empty store, and has no backup yet. */
     public boolean hasBegunEmpty() {
-        return generation == 1 && beganMicros != 0 && backup == null;
+        return hasBegunEmpty && backup == null;
     }
 
     /** Returns whether the cluster had committed more than a backup of it has. */
@@ -295,6 +299,9 @@ public final class ClusterRecord {
         if (owesBackup) {
             lines.add("owes-backup");
         }
+        if (hasBegunEmpty()) {
+            lines.add("began-empty");
+        }
         lines.add("began " + beganMicros);
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
@@ -361,6 +368,7 @@ public final class ClusterRecord {
             case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
             case "opening" -> isOpening = true;
             case "owes-backup" -> owesBackup = true;
+            case "began-empty" -> hasBegunEmpty = true;
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
             case "tested" -> testedIndex = number(words[1]);

@@ -20,7 +20,7 @@ public record GenerationNote(
     public enum Kind {
         /** A record has named the cluster. */
         RECORDED('r'),
-        /** The same, but it has let no command in yet, so an outage of the arbiter lets none in. */
+        /** The same, but it has let no command in yet, and an only voter lets none in unasked. */
         HELD('h'),
         /** The node has built the cluster from its replica, and no record names it yet. */
         UNCLAIMED('u'),

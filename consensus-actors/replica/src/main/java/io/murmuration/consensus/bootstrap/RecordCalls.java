@@ -198,6 +198,11 @@ final class RecordCalls {
         forming.generation = note.generation();
     }
 
+    /** Other voters may have opened the cluster since that, which only the record would show. */
+    void doubtForming() {
+        forming = isKnown ? forming : null;
+    }
+
     /** Returns whether the record may still say that this cluster has taken no command. */
     boolean isForming(long cluster) {
         return forming != null && forming.cluster == cluster;

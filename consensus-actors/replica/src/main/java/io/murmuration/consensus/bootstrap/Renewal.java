@@ -98,9 +98,7 @@ final class Renewal {
     }
 
     private boolean hasGrown(ClusterRecord record, ReplicaFacts store) {
-        return record.state == State.FORMING
-                && !record.owesBackup
-                && store.voters().size() >= settings.firstVoters();
+        return record.state == State.FORMING && store.voters().size() >= settings.firstVoters();
     }
 
     ClusterRecord next(ClusterRecord record, ReplicaFacts store, Fleet fleet, @Nullable Saved backup, long now) {
@@ -111,7 +109,7 @@ final class Renewal {
         // A backup may be newer than these facts.
         next.index = Math.max(Math.max(record.index, store.appliedIndex()), backup == null ? 0 : backup.index());
         next.owesBackup = backup == null && owesBackup(record);
-        if (hasGrown(next, store)) {
+        if (hasGrown(record, store)) {
             next.state = State.OPEN;
             next.isWhole = false;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
@@ -167,7 +168,76 @@ class ChoiceOfBackupTest {
     }
 
     @Test
-    void backupsThatArePutBackDoNotReplaceAnEmptyStoreSilently() throws IOException {
+    void aVoterThatHasMissedTheEndOfTheWaitServesInAnOutageWithoutALease() throws IOException {
+        String noLease = "murmuration.consensus.arbiter.lease = 0s";
+        Instance restored = restoreOverALaterState();
+        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
+        FillableArbiter.fill(folder);
+        platform.crash(platform.running);
+        Instance first = platform.restart(restored, noLease);
+        Instance late = platform.launch(2, noLease).get(1);
+        platform.awaitExactly(() -> late.waiting.contains("stored a backup"));
+        platform.pass(Duration.ofSeconds(2));
+        assertThat(late.waiting).contains("stored a backup");
+        platform.crash(List.of(late));
+        FillableArbiter.free(folder);
+        write(first);
+        platform.pass(Duration.ofSeconds(1));
+        FillableArbiter.takeAway(folder, false);
+
+        Instance back = platform.restart(late, noLease);
+        platform.pass(A_WHILE);
+
+        assertThat(platform.voters()).contains(back.name());
+        assertThat(ArbiterWatch.get(back.process.system())
+                        .status()
+                        .orElseThrow()
+                        .whyNoCommands())
+                .isEmpty();
+    }
+
+    @Test
+    void aVoterThatIsLostDuringTheWaitNeedsNoSuccessor() throws IOException {
+        runClusterWith("good");
+        startAndSettle();
+        platform.await(platform.running.get(0).coordination.kv().put("other", "any"));
+        platform.crash(platform.running);
+        FillableArbiter.fill(folder);
+        List<Instance> next = platform.launch(3, "murmuration.consensus.expect = 3");
+        platform.awaitExactly(() -> next.stream().anyMatch(each -> each.waiting.contains("stored a backup")));
+        platform.pass(Duration.ofSeconds(4));
+        assertThat(platform.voters()).hasSize(3);
+        assertThat(next.get(0).waiting).contains("stored a backup");
+
+        platform.crash(List.of(next.get(2)));
+        FillableArbiter.free(folder);
+
+        write(next.get(0));
+        assertThat(read(platform, next.get(0))).isEqualTo("good");
+    }
+
+    @Test
+    void aStoreThatHasMovedToAnotherArbiterIsNotReplacedByAnEmptyOne() {
+        String other = "murmuration.consensus.arbiter.url = \"" + FillableArbiter.SCHEME + away + "\"";
+        Instance old = startAndSettle();
+        platform.await(old.coordination.kv().put("key", "kept"));
+        FillableArbiter.fill(away);
+        platform.launch(1, other);
+        platform.pass(A_WHILE);
+        platform.stop(List.of(old));
+        platform.pass(A_WHILE);
+        platform.crash(platform.running);
+        FillableArbiter.free(away);
+
+        Instance next = platform.launch(1, other).get(0);
+        platform.pass(A_WHILE.multipliedBy(3));
+
+        assertThat(next.waiting).contains("has left no backup", "import.backup");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void backupsThatArePutBackDoNotReplaceAnEmptyStoreSilently(int crashes) throws IOException {
         List<String> bad = runClusterWith("bad");
         moveBackupsAwayBut(List.of());
         try (Stream<Path> files = Files.list(folder)) {
@@ -177,8 +247,10 @@ class ChoiceOfBackupTest {
             }
         }
         FillableArbiter.fill(folder);
-        write(platform.start(1).get(0));
-        platform.crash(platform.running);
+        for (int i = 0; i < crashes; i++) {
+            write(platform.start(1).get(0));
+            platform.crash(platform.running);
+        }
         FillableArbiter.free(folder);
         for (String name : bad) {
             Files.move(away.resolve(name), folder.resolve(name));

@@ -724,14 +724,10 @@ final class TransientStorage {
         ClusterRecord former = claim.former();
         FormerGroups.Copy copy = groups.store();
         Optional<Best> found = copy == null ? usable(former) : bestIfReadable(former);
-        ClusterRecord.Saved named = former == null ? null : former.backup();
-        if (copy == null && found.isEmpty() && named != null) {
+        if (copy == null && found.isEmpty() && former != null && !former.hasBegunEmpty()) {
             // The backups may still be on their way, and those of an empty store would replace
             // them.
-            throw new IOException(
-                    "the backup " + Objects.requireNonNull(backups).locate(named.file())
-                            + " is missing, and there is no other: put it back, or delete the record to begin"
-                            + " with an empty store");
+            throw new IOException(whyNoBackup(former) + ", or delete the record to begin with an empty store");
         }
         Best ofStore = copy == null ? found.orElse(null) : null;
         Origin origin = new Origin(wallMicros, found.map(Best::name).orElse(""), ofStore != null && ofStore.isFinal());
@@ -752,6 +748,15 @@ final class TransientStorage {
             return new Built(null, true, copy.origin(), wallMicros);
         }
         return new Built(found.map(Best::saved).orElse(null), false, logOrigin(origin, found, isFirst), wallMicros);
+    }
+
+    private String whyNoBackup(ClusterRecord former) {
+        TransientBackups all = Objects.requireNonNull(backups);
+        ClusterRecord.Saved named = former.backup();
+        return named == null
+                ? "the last cluster has brought its store from elsewhere, and has left no backup: start one of its"
+                        + " instances with its files, copy a backup to " + all.locate(all.prefix() + "import.backup")
+                : "the backup " + all.locate(named.file()) + " is missing, and there is no other: put it back";
     }
 
     /** Also removes the logs that do not count beside this backup. */
