@@ -320,6 +320,31 @@ class StashedWorkTest {
     }
 
     @Test
+    void aMessageThatWaitsBeforeThatNoticeCanWithdrawIt() {
+        behavior = entity -> Behaviors.setup(context -> {
+            ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
+            context.watch(helper);
+            Behavior<String> work = Behaviors.receive(String.class)
+                    .onAnyMessage(message -> {
+                        helper.tell("stop");
+                        handle(entity, message);
+                        context.unwatch(helper);
+                        return Behaviors.same();
+                    })
+                    .onSignal(Terminated.class, _ -> handled.add("ended") ? Behaviors.same() : Behaviors.stopped())
+                    .build();
+            return loading(
+                    entity,
+                    Behaviors.supervise(work)
+                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
+                                    .withStopChildren(false)));
+        });
+        tell("throw", "unwatch", "open", "last");
+
+        assertThat(handled).containsExactly("throw", "unwatch", "last");
+    }
+
+    @Test
     void anEntityIsNotIdleWhileItWorksThroughItsStash() {
         EntityRef<String> busy = cluster.node(1)
                 .coordination()

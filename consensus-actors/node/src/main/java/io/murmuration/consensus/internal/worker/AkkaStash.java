@@ -1,12 +1,15 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.actor.ActorCell;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Signal;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import scala.Option;
 import scala.Product;
 import scala.Tuple2;
 import scala.collection.Set;
@@ -36,6 +40,7 @@ final class AkkaStash {
     private static final Field RESTARTING = field(RestartSupervisor.class, "restartingInProgress");
     private static final Field COUNT = field(RestartSupervisor.class, "restartCount");
     private static final Field DEADLINE = field(RestartSupervisor.class, "deadline");
+    private static final Field QUEUED = field(ActorCell.class, "terminatedQueued");
     private static final String HANDLING = "$HandlingCommands";
 
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
@@ -142,6 +147,35 @@ final class AkkaStash {
         return innermost(behavior).getClass().getName();
     }
 
+    /** Lets Akka count a notice as being in the mailbox again, where {@code unwatch} withdraws it. */
+    static void queue(TypedActorContext<Object> actor, Terminated notice) {
+        cellOf(actor).terminatedQueuedFor(Adapter.toClassic(notice.ref()), Option.empty());
+    }
+
+    /** Takes such a notice out again. Returns false if it was withdrawn. */
+    static boolean dequeue(TypedActorContext<Object> actor, Terminated notice) {
+        var ended = Adapter.toClassic(notice.ref());
+        // An entry with a message is that of a later watchWith.
+        boolean isQueued = read(QUEUED, cellOf(actor)) instanceof scala.collection.Map<?, ?> all
+                && all.exists(entry -> entry.equals(new Tuple2<>(ended, Option.empty())));
+        if (isQueued) {
+            cellOf(actor).unwatch(ended);
+        }
+        return isQueued;
+    }
+
+    private static ActorCell cellOf(TypedActorContext<Object> actor) {
+        return (ActorCell) Adapter.toClassic(actor.asJava());
+    }
+
+    static @Nullable Object read(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** Gives a signal to the behavior behind the guard of an actor. */
     static Behavior<Object> signal(TypedActorContext<Object> actor, Signal signal) {
         Behavior<?> inside = ((InterceptorImpl<?, ?>) actor.asScala().currentBehavior()).nestedBehavior();
@@ -204,10 +238,6 @@ final class AkkaStash {
 
     /** Returns the stash and the children of a supervisor that waits to restart; else null. */
     private static @Nullable Object restartOf(Object interceptor) {
-        try {
-            return interceptor instanceof RestartSupervisor ? RESTARTING.get(interceptor) : null;
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        return interceptor instanceof RestartSupervisor ? read(RESTARTING, interceptor) : null;
     }
 }

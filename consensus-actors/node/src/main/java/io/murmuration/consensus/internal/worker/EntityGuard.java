@@ -463,7 +463,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         Behavior<Object> next = Behavior.start(
                 switch (message) {
                     case Deferred due -> passOn(context, due);
-                    case Terminated ended -> AkkaStash.signal(context, ended);
+                    case Terminated ended ->
+                        AkkaStash.dequeue(context, ended) ? AkkaStash.signal(context, ended) : Behaviors.<Object>same();
                     default -> target.apply(context, message);
                 },
                 context);
@@ -619,6 +620,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     && holds()
                     && !AkkaStash.awaits(context.asScala().currentBehavior(), ended.ref())) {
                 // It must not overtake the last messages of that actor.
+                AkkaStash.queue(context, ended);
                 hold(ended);
                 return Behaviors.same();
             } else if (signal instanceof PostStop) {

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -115,7 +114,7 @@ final class Stashes {
         while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && later.isEmpty())) {
             Object each = open.isEmpty() ? later.remove() : open.remove();
             if (each instanceof StashBufferImpl<?> stash) {
-                if (read(OWNER, stash) == actor) {
+                if (AkkaStash.read(OWNER, stash) == actor) {
                     all.add(stash);
                 }
             } else if (seen.add(each)) {
@@ -165,7 +164,7 @@ final class Stashes {
             Optional.ofNullable(holder.get()).ifPresent(open::add);
         }
         for (Field way : WAYS.get(owner.getClass())) {
-            Object next = read(way, owner);
+            Object next = AkkaStash.read(way, owner);
             // A builder has its handlers in an array or a list. The last is as near as the first.
             if (next instanceof Object[] few && few.length <= MAX_ELEMENTS) {
                 Stream.of(few).filter(Objects::nonNull).forEach(open::add);
@@ -175,14 +174,6 @@ final class Stashes {
             } else if (next != null) {
                 open.add(next);
             }
-        }
-    }
-
-    private static @Nullable Object read(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
         }
     }
 
