@@ -147,7 +147,7 @@ final class AkkaStash {
         return innermost(behavior).getClass().getName();
     }
 
-    /** Lets Akka count a notice as being in the mailbox again, where {@code unwatch} withdraws it. */
+    /** Lets Akka count a notice as queued again, so that {@code unwatch} withdraws it. */
     static void queue(TypedActorContext<Object> actor, Terminated notice) {
         cellOf(actor).terminatedQueuedFor(Adapter.toClassic(notice.ref()), Option.empty());
     }
