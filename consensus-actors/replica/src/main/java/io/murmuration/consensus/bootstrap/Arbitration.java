@@ -641,13 +641,7 @@ public final class Arbitration implements Permit {
         if (record != null && isCurrent() && !noteOf(record).equals(note)) {
             store(noteOf(record));
         }
-        Saved saved = unrecorded;
-        if (saved != null && (record == null ? isUnrecorded() : saved.equals(record.backup))) {
-            unrecorded = null;
-            effects.recorded(saved);
-        } else if (saved != null && record != null && record.hasLaterBackup(saved)) {
-            unrecorded = null;
-        }
+        settleBackup(record);
         leadPassing.look(seen, now);
         ReplicaFacts store = seen.store();
         if (store != null && store.voters().stream().anyMatch(each -> each.replica() != store.replica())) {
@@ -695,6 +689,17 @@ public final class Arbitration implements Permit {
         boolean isRenewed =
                 renewal == null ? calls.seemsRenewed(seen.cluster(), now) : calls.permits(seen.cluster(), now);
         return problem().isEmpty() && behindNanos == null ? intruding : whyNotServe(isRenewed, now);
+    }
+
+    /** Forgets the backup of this node once the record names it or a later one. */
+    private void settleBackup(@Nullable ClusterRecord record) {
+        Saved saved = unrecorded;
+        if (saved != null && (record == null ? isUnrecorded() : saved.equals(record.backup))) {
+            unrecorded = null;
+            effects.recorded(saved);
+        } else if (saved != null && record != null && record.hasLaterBackup(saved)) {
+            unrecorded = null;
+        }
     }
 
     private boolean isImage(long now) {

@@ -18,15 +18,18 @@ public interface ArbitrationEffects {
     /** Returns a number that changes while a scheduled backup advances. */
     long backupProgress();
 
-    /** Writes something else to the arbiter; answered by {@link Arbitration#tested} or {@link Arbitration#failed}. */
+    /**
+     * Writes something else to the arbiter; answered by {@link Arbitration#tested} or
+     * {@link Arbitration#failed}.
+     */
     void test();
 
     /** Writes, reads and deletes a file; answered by {@link Arbitration#fileTested}. */
     void testFile();
 
     /**
-     * Looks the seeds up for {@link Arbitration#listed}, as a bootstrap does, and asks the replicas for
-     * their status.
+     * Looks the seeds up for {@link Arbitration#listed}, as a bootstrap does, and asks the replicas
+     * for their status.
      */
     void lookAround();
 
@@ -42,7 +45,8 @@ public interface ArbitrationEffects {
     void transfer(String group, long voter);
 
     /**
-     * Stops the replicas and builds a cluster; answered by {@link Arbitration#built} or {@link Arbitration#notBuilt}.
+     * Stops the replicas and builds a cluster; answered by {@link Arbitration#built} or
+     * {@link Arbitration#notBuilt}.
      */
     void build(Claim claim);
 

@@ -182,7 +182,7 @@ final class AkkaStash {
         return Behavior.interpretSignal(inside.unsafeCast(), actor, signal);
     }
 
-    /** Returns whether a supervisor waits for the end of this child before it restarts its actor. */
+    /** Returns whether a supervisor waits for the end of this child before its restart. */
     static boolean awaits(Behavior<?> behavior, ActorRef<?> child) {
         return behavior instanceof InterceptorImpl<?, ?> outer
                 && ((restartOf(outer.interceptor()) instanceof Tuple2<?, ?> restart
