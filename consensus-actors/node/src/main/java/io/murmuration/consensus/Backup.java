@@ -226,7 +226,8 @@ public final class Backup {
                     cluster.takeGroup(group.name(), self, meta, content).close();
                 }
             });
-            directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
+            directory.nextNote(GenerationNote.restoredAt(
+                    System.currentTimeMillis() * 1_000, from.head().taken().toEpochMilli()));
             directory.replace(cluster.id(), self.replica());
             return new Restored(from, cluster.id(), revision[0]);
         } catch (IllegalArgumentException unreadable) {

@@ -112,7 +112,7 @@ public final class ClusterRecovery {
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
         boolean hadArbiter = directory.note() != null && !GenerationNote.isRestored(directory.note());
-        directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
+        directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000, 0));
         Sources none = new Sources(null, new FormerGroups(List.of(), directory.folder()), false, any -> true);
         return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), none)
                 .recover(hadArbiter ? ClusterRecovery::addressOrAny : GroupReplay::address, QuietTimes.LEAST);

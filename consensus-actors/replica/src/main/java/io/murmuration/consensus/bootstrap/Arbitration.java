@@ -181,6 +181,13 @@ public final class Arbitration implements Permit {
         return note;
     }
 
+    /** Returns when the backup was taken that alone has a restored state; 0 for none. */
+    public long sourceMillis() {
+        ClusterRecord record = calls.record();
+        long own = note == null ? 0 : note.sourceMillis();
+        return own == 0 && record != null ? record.sourceMillis() : own;
+    }
+
     /** Returns why this node is not ready; empty if the record is no reason for that. */
     public String waiting() {
         return waiting;
@@ -821,26 +828,24 @@ public final class Arbitration implements Permit {
         long drawn = random.nextLong(1, Long.MAX_VALUE);
         // Clients follow a cluster whose id continues that of their own.
         long continued = former == null ? drawn : ClusterIdLineage.successorOf(former.cluster, drawn);
-        ClusterRecord next = first(former, isRestored ? seen.cluster() : fromReplica ? continued : drawn);
+        long source = isRestored ? Objects.requireNonNull(note).sourceMillis() : 0;
+        ClusterRecord next = first(former, isRestored ? seen.cluster() : fromReplica ? continued : drawn, source);
         next.state = fromReplica ? State.OPEN : State.FORMING;
         next.owesBackup |= isRestored;
         claimed = next;
         Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
+        String version = Objects.toString(calls.version(), "");
         note = new GenerationNote(
-                kind,
-                settings.place(),
-                next.store,
-                next.generation,
-                next.cluster,
-                Objects.toString(calls.version(), ""));
+                kind, settings.place(), next.store, next.generation, next.cluster, version, 0, source);
         phase = Phase.BUILDING;
         renewal = null;
         survival.forget();
         effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
     }
 
-    private ClusterRecord first(@Nullable ClusterRecord former, long cluster) {
+    private ClusterRecord first(@Nullable ClusterRecord former, long cluster, long sourceMillis) {
         ClusterRecord next = ClusterRecord.after(former, cluster, random.nextLong());
+        next.restoredFrom(sourceMillis);
         next.leaseMillis = settings.leaseMillis();
         next.waitMillis = next.permitMillis();
         next.quiet = next.quiet.max(QuietTimes.LEAST);
@@ -874,7 +879,7 @@ public final class Arbitration implements Permit {
             return "";
         }
         if (claimed == null) {
-            claimed = first(record, own.cluster());
+            claimed = first(record, own.cluster(), own.sourceMillis());
             claimed.loss = "a claim that a restart has interrupted";
             claimed.owesBackup = true; // It may be that of a restore.
         }
@@ -939,7 +944,7 @@ public final class Arbitration implements Permit {
             ClusterRecord next = record.copy();
             next.isWhole = true;
             next.state = State.CLOSED;
-            next.backup = unrecorded;
+            next.name(unrecorded);
             calls.swap(next, now);
         }
         return "";

@@ -31,6 +31,13 @@ public final class ClusterRecord {
     /** A backup, with the last entry of its store. */
     public record Saved(String file, long cluster, long term, long index) {}
 
+    /**
+     * A person has restored a backup, and so has given up what earlier generations have left.
+     *
+     * @param sourceMillis when that backup was taken
+     */
+    private record Restore(long generation, long sourceMillis) {}
+
     /** The one of two voters that may take a group over in a term. */
     record Survivor(long replica, long term) {}
 
@@ -92,6 +99,9 @@ public final class ClusterRecord {
     @Nullable
     Saved backup;
 
+    /** Null once a cluster since that restore has recorded a backup of its own. */
+    private @Nullable Restore restore;
+
     /** Whether the backup has all that any cluster has acknowledged. */
     boolean isWhole;
 
@@ -119,6 +129,7 @@ public final class ClusterRecord {
         if (former != null) {
             next.quiet = former.quiet;
             next.backup = former.backup;
+            next.restore = former.restore;
             next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
             next.owesBackup = former.owesBackup();
@@ -126,6 +137,22 @@ public final class ClusterRecord {
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
         return next;
+    }
+
+    /** @param sourceMillis when the backup was taken that a person has restored; 0 for none */
+    void restoredFrom(long sourceMillis) {
+        if (sourceMillis != 0) {
+            restore = new Restore(generation, sourceMillis);
+            backup = null;
+        }
+    }
+
+    /** Names a backup that the cluster has written, if there is one. */
+    void name(@Nullable Saved written) {
+        if (written != null) {
+            backup = written;
+            restore = null;
+        }
     }
 
     /**
@@ -167,6 +194,17 @@ public final class ClusterRecord {
         return backup;
     }
 
+    /** Returns when the backup was taken that alone has a restored state; 0 for none. */
+    public long sourceMillis() {
+        return restore == null ? 0 : restore.sourceMillis();
+    }
+
+    /** Returns whether the logs and backups of a cluster are from before a person's restore. */
+    public boolean isGivenUp(long other) {
+        int back = formers.indexOf(other);
+        return restore != null && other != cluster && (back < 0 || back >= generation - restore.generation());
+    }
+
     public boolean isWhole() {
         return isWhole;
     }
@@ -205,6 +243,7 @@ public final class ClusterRecord {
     public List<Long> clustersWithLogs() {
         List<Long> all = new ArrayList<>(List.of(cluster));
         all.addAll(formers.subList(0, Math.min(2, formers.size())));
+        all.removeIf(this::isGivenUp);
         int writer = backup == null ? -1 : all.indexOf(backup.cluster());
         return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
     }
@@ -302,6 +341,9 @@ public final class ClusterRecord {
         if (hasBegunEmpty()) {
             lines.add("began-empty");
         }
+        if (restore != null) {
+            lines.add("restored " + restore.generation() + " " + restore.sourceMillis());
+        }
         lines.add("began " + beganMicros);
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
@@ -369,6 +411,7 @@ public final class ClusterRecord {
             case "opening" -> isOpening = true;
             case "owes-backup" -> owesBackup = true;
             case "began-empty" -> hasBegunEmpty = true;
+            case "restored" -> restore = new Restore(number(words[1]), number(words[2]));
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
             case "tested" -> testedIndex = number(words[1]);

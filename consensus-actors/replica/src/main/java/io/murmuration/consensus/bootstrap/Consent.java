@@ -38,7 +38,8 @@ final class Consent {
                 || (own.madeMicros() != 0 && record.beganMicros > own.madeMicros());
         boolean runs = changes >= CHANGES_OF_A_RUNNING_CLUSTER && record.state != State.CLOSED;
         long generation = isLater || runs ? ENDED : record.generation;
-        return new GenerationNote(Kind.RESTORED, place, record.store, generation, cluster, "", own.madeMicros());
+        return new GenerationNote(
+                Kind.RESTORED, place, record.store, generation, cluster, "", own.madeMicros(), own.sourceMillis());
     }
 
     static boolean hasEnded(GenerationNote note) {

@@ -12,9 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param store the lasting id in that record
  * @param version of the record against which an unclaimed cluster is swapped in; empty for none
  * @param madeMicros the wall clock when a person restored or recovered the stopped node; else 0
+ * @param sourceMillis when the backup was taken that a person has restored, until a record has that
+ *     time; else 0
  */
 public record GenerationNote(
-        Kind kind, int place, long store, long generation, long cluster, String version, long madeMicros) {
+        Kind kind,
+        int place,
+        long store,
+        long generation,
+        long cluster,
+        String version,
+        long madeMicros,
+        long sourceMillis) {
 
     /** The letter is on disk. */
     public enum Kind {
@@ -38,18 +47,18 @@ public record GenerationNote(
         }
     }
 
-    private static final int NUMBER_BYTES = Integer.BYTES + 4 * Long.BYTES;
+    private static final int NUMBER_BYTES = Integer.BYTES + 5 * Long.BYTES;
 
     /** The note that a recovery at a running node leaves. */
-    public static final GenerationNote RESTORED = restoredAt(0);
+    public static final GenerationNote RESTORED = restoredAt(0, 0);
 
     public GenerationNote(Kind kind, int place, long store, long generation, long cluster, String version) {
-        this(kind, place, store, generation, cluster, version, 0);
+        this(kind, place, store, generation, cluster, version, 0, 0);
     }
 
     /** Returns the note that a person leaves in the directory of a stopped node. */
-    public static GenerationNote restoredAt(long wallMicros) {
-        return new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "", wallMicros);
+    public static GenerationNote restoredAt(long wallMicros, long sourceMillis) {
+        return new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "", wallMicros, sourceMillis);
     }
 
     static GenerationNote of(Kind kind, int place, ClusterRecord record) {
@@ -80,6 +89,7 @@ public record GenerationNote(
                 .putLong(generation)
                 .putLong(cluster)
                 .putLong(madeMicros)
+                .putLong(sourceMillis)
                 .put(text)
                 .array();
     }
@@ -98,8 +108,9 @@ public record GenerationNote(
                 long generation = in.getLong();
                 long cluster = in.getLong();
                 long made = in.getLong();
+                long source = in.getLong();
                 String version = StandardCharsets.UTF_8.decode(in).toString();
-                return new GenerationNote(kind, place, store, generation, cluster, version, made);
+                return new GenerationNote(kind, place, store, generation, cluster, version, made, source);
             }
         }
         throw new IllegalArgumentException("the note of the generation has an unknown form");

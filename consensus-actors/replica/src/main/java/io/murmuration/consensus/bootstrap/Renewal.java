@@ -114,7 +114,7 @@ final class Renewal {
             next.isWhole = false;
         }
         next.isOpening = !hasOpened && (record.isOpening || record.holdsCommands()) && !next.holdsCommands();
-        next.backup = backup == null ? record.backup : backup;
+        next.name(backup);
         next.leaseMillis = settings.leaseMillis();
         // Other nodes may still serve under a longer lease.
         boolean hasStood = hasWritten

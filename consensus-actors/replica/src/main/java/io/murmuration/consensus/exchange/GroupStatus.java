@@ -114,14 +114,21 @@ public record GroupStatus(
      * @param known the log position that each replica is known to have acknowledged, this one
      *     included
      * @param life random, different for each start of the replica; 0 = not reported
+     * @param whyNoCommands for what the leader of a new cluster waits before its log takes
+     *     commands; empty if for nothing
      */
-    public record LogAccount(boolean active, long lastTerm, List<LogExtent> known, long life) {
+    public record LogAccount(boolean active, long lastTerm, List<LogExtent> known, long life, String whyNoCommands) {
 
         /** The account of a replica of an earlier release, which reports none. */
         public static final LogAccount NONE = new LogAccount(true, 0, List.of());
 
         public LogAccount {
             known = List.copyOf(known);
+        }
+
+        /** The account of a replica that waits for nothing. */
+        public LogAccount(boolean active, long lastTerm, List<LogExtent> known, long life) {
+            this(active, lastTerm, known, life, "");
         }
 
         /** The account of a replica that does not report its life. */

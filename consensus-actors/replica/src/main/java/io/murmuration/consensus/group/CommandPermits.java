@@ -28,7 +28,6 @@ final class CommandPermits {
     private record Proposed(long index, QuietTimes reliance) {}
 
     private final ReplicaContext context;
-    private final boolean isStore;
     private final LongUnaryOperator ttlNanos = this::ttlNanos;
     private final RequestQueue behind = new RequestQueue(8);
     private final Set<Long> waitingSessions = new TreeSet<>();
@@ -44,7 +43,6 @@ final class CommandPermits {
 
     CommandPermits(ReplicaContext context) {
         this.context = context;
-        isStore = context.settings.group().equals(GroupSettings.STORE);
     }
 
     /** Returns how many commands of the queue were found to wait. */
@@ -94,7 +92,7 @@ final class CommandPermits {
     }
 
     private @Nullable Refusal tooEarly() {
-        String why = isStore ? context.gate.permit().whyNoCommands() : "";
+        String why = context.whyNoCommands();
         return why.isEmpty() ? null : Refusal.notPermitted(Outcome.NOT_DONE, why);
     }
 

@@ -886,6 +886,11 @@ public final class GroupReplica {
         return StatusReport.of(context, snapshots, quorum.isKept());
     }
 
+    /** Returns for what the store of a new cluster waits; empty if for nothing. */
+    public String whyNoCommands() {
+        return context.whyNoCommands();
+    }
+
     /** Returns how much the group holds. */
     public GroupUsage usage() {
         return new GroupUsage(

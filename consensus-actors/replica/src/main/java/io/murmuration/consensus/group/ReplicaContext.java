@@ -163,6 +163,11 @@ final class ReplicaContext {
         return leads && !retired;
     }
 
+    /** Returns for what the store of a new cluster waits; empty if for nothing. */
+    String whyNoCommands() {
+        return settings.group().equals(GroupSettings.STORE) ? gate.permit().whyNoCommands() : "";
+    }
+
     /** Returns whether this replica accepts proposals now. */
     boolean proposes() {
         return ready && raft().transferee() == 0;

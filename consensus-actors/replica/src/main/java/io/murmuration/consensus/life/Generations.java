@@ -257,8 +257,8 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         if (record != null && record.cluster() == owing && record.hasGivenBackupUp()) {
             process.log(
                     Level.WARN,
-                    "the new cluster takes writes although its first backup fails or hangs, so a crash can undo a"
-                            + " restore or the choice of a backup");
+                    "the new cluster takes writes although its first backup fails or hangs, so a crash can lose"
+                            + " them, and undo the choice of a backup");
         }
         owing = record != null && record.owesBackup() ? record.cluster() : 0;
         arbiter.report(core);

@@ -236,7 +236,10 @@ final class ResponseCodec {
         List<ReplicaAddress> addresses = addresses(status);
         LogAccount account = status.account();
         SeenMembers members = status.members();
-        boolean seen = !members.equals(SeenMembers.UNKNOWN) || account.life() != 0;
+        // Each part at the end is written if it or a later one has a value.
+        boolean waits = !account.whyNoCommands().isEmpty();
+        boolean lives = waits || account.life() != 0;
+        boolean seen = lives || !members.equals(SeenMembers.UNKNOWN);
         if (seen || !account.equals(LogAccount.NONE)) {
             out.u2(status.level());
             addresses.forEach(each -> out.u2(each.level()));
@@ -252,8 +255,11 @@ final class ResponseCodec {
                     out.text(each.state());
                 }
             }
-            if (account.life() != 0) {
+            if (lives) {
                 out.i8(account.life());
+            }
+            if (waits) {
+                out.text(account.whyNoCommands());
             }
         } else if (status.level() != FeatureLevel.FIRST || ValueCodec.hasLevels(addresses)) {
             out.u2(status.level());
@@ -310,7 +316,8 @@ final class ResponseCodec {
         LogAccount account = readAccount(in);
         SeenMembers members = readMembers(in);
         long life = in.hasMore(Long.BYTES) ? in.i8() : 0;
-        return levelled.with(new LogAccount(account.active(), account.lastTerm(), account.known(), life), members);
+        String why = in.hasMore(TEXT_BYTES_LEAST) ? in.text() : "";
+        return levelled.with(new LogAccount(account.active(), account.lastTerm(), account.known(), life, why), members);
     }
 
     private static SeenMembers readMembers(PacketReader in) {

@@ -9,7 +9,7 @@ class ConsentTest {
 
     private final Consent consent = new Consent(1);
     private final ClusterRecord record = ClusterRecord.after(null, 5, 1);
-    private GenerationNote note = GenerationNote.restoredAt(1_000);
+    private GenerationNote note = GenerationNote.restoredAt(1_000, 0);
 
     private boolean endsAt(String version) {
         note = consent.after(GenerationNote.decode(ByteBuffer.wrap(note.encode())), 7, record, version);

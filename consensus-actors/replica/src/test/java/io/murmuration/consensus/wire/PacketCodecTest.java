@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -222,6 +223,15 @@ class PacketCodecTest {
                                 new GroupStatus.LogAccount(true, 4, List.of(), life), new SeenMembers(1, List.of()))));
 
         appended(living.apply(0), living.apply(7), "0000000000000007");
+    }
+
+    @Test
+    void whyALeaderTakesNoCommandsIsAppendedAfterItsLife() {
+        GroupStatus status = new GroupStatus("g", 9, 1, "leader", 1, 4, 5, 5, 1, 5, 0, true, List.of(), 1);
+        Function<String, Packet> waiting = why -> new Packet.Answer(
+                1, new Response.Group(1, status.with(new GroupStatus.LogAccount(true, 4, List.of(), 7, why))));
+
+        appended(waiting.apply(""), waiting.apply("a"), "000161");
     }
 
     private static Packet status(List<ReplicaAddress> addresses, int level) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.api.ReadMode;
-import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChoiceOfBackupTest {
 
     private static final Duration A_WHILE = Duration.ofSeconds(20);
+    private static final String NO_LEASE = "murmuration.consensus.arbiter.lease = 0s";
 
     @TempDir
     private Path folder;
@@ -39,6 +40,7 @@ class ChoiceOfBackupTest {
     private Path away;
 
     private Platform platform;
+    private Path good;
 
     @BeforeEach
     void open() {
@@ -86,14 +88,31 @@ class ChoiceOfBackupTest {
 
     /** Returns an instance with the state "good", which waits to be the next cluster. */
     private Instance restoreOverALaterState() throws IOException {
-        Path good = folder.resolve(Collections.max(runClusterWith("good")));
+        good = folder.resolve(Collections.max(runClusterWith("good")));
         runClusterWith("bad");
+        return restore();
+    }
+
+    private Instance restore() throws IOException {
         MemoryDirectory disk = new MemoryDirectory("restored");
         try (NodeDirectory directory = disk.open();
                 InputStream file = Files.newInputStream(good)) {
             Backup.restore(file, directory);
         }
         return platform.launch(disk);
+    }
+
+    /** Returns a restored instance whose first backup fails. */
+    private Instance fillTheArbiterOf(Instance restored) {
+        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
+        FillableArbiter.fill(folder);
+        return restored;
+    }
+
+    private Instance restartWithoutALeaseInTheWait() throws IOException {
+        Instance restored = fillTheArbiterOf(restoreOverALaterState());
+        platform.crash(platform.running);
+        return platform.restart(restored, NO_LEASE);
     }
 
     private void write(Instance at) {
@@ -131,9 +150,7 @@ class ChoiceOfBackupTest {
 
     @Test
     void norAfterOneBackupHasFailed() throws IOException {
-        Instance restored = restoreOverALaterState();
-        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
-        FillableArbiter.fill(folder);
+        Instance restored = fillTheArbiterOf(restoreOverALaterState());
         platform.pass(Duration.ofSeconds(2));
         assertThat(restored.waiting).contains("stored a backup");
         FillableArbiter.free(folder);
@@ -145,17 +162,12 @@ class ChoiceOfBackupTest {
 
     @Test
     void norAfterARestartInAnOutageWithoutALease() throws IOException {
-        String noLease = "murmuration.consensus.arbiter.lease = 0s";
-        Instance restored = restoreOverALaterState();
-        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
-        FillableArbiter.fill(folder);
-        platform.crash(platform.running);
-        Instance unleased = platform.restart(restored, noLease);
+        Instance unleased = restartWithoutALeaseInTheWait();
         platform.pass(Duration.ofSeconds(2));
         platform.crash(platform.running);
         FillableArbiter.takeAway(folder, false);
 
-        Instance again = platform.restart(unleased, noLease);
+        Instance again = platform.restart(unleased, NO_LEASE);
         platform.pass(A_WHILE);
         var early = again.coordination.kv().put("other", "any").toCompletableFuture();
         platform.pass(A_WHILE);
@@ -168,14 +180,58 @@ class ChoiceOfBackupTest {
     }
 
     @Test
-    void aVoterThatHasMissedTheEndOfTheWaitServesInAnOutageWithoutALease() throws IOException {
-        String noLease = "murmuration.consensus.arbiter.lease = 0s";
-        Instance restored = restoreOverALaterState();
-        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
-        FillableArbiter.fill(folder);
+    void theLeaderTellsAnInstanceWithoutItsArbiterThatItTakesNoCommands() throws IOException {
+        Instance leader = restartWithoutALeaseInTheWait();
+        platform.awaitExactly(() -> leader.waiting.contains("stored a backup"));
+        FillableArbiter.takeAway(folder, false);
+        String other = "\nmurmuration.consensus.arbiter.url = \"" + FillableArbiter.SCHEME + away + "\"";
+        Instance elsewhere = platform.launch(1, NO_LEASE + other).get(0);
+        platform.pass(A_WHILE);
+
+        assertThat(whyNoCommands(elsewhere)).contains("stored a backup");
+        FillableArbiter.free(folder);
+        write(elsewhere);
+        assertThat(whyNoCommands(elsewhere)).isEmpty();
+    }
+
+    private String whyNoCommands(Instance asked) {
+        return platform.await(asked.coordination.admin().status()).account().whyNoCommands();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"import", "restore", "files"})
+    void whatARestoreHasGivenUpNeverComesBackByItself(String wayOut) throws IOException {
+        good = Files.copy(folder.resolve(Collections.max(runClusterWith("good"))), away.resolve("good"));
+        Path bad = folder.resolve(Collections.max(runClusterWith("bad")));
+        Path imported = folder.resolve(bad.getFileName().toString().replaceFirst("\\..*", ".import.backup"));
+        Instance stale = startAndSettle();
         platform.crash(platform.running);
-        Instance first = platform.restart(restored, noLease);
-        Instance late = platform.launch(2, noLease).get(1);
+        Files.copy(bad, imported);
+        Instance restored = fillTheArbiterOf(restore());
+        write(restored);
+        platform.crash(platform.running);
+        FillableArbiter.free(folder);
+
+        Instance back = platform.restart(stale);
+        platform.pass(A_WHILE.multipliedBy(4));
+        assertThat(back.waiting).contains("was restored from the backup of", "repeat the restore");
+
+        switch (wayOut) {
+            case "import" -> Files.copy(good, imported, StandardCopyOption.REPLACE_EXISTING);
+            case "files" -> platform.restart(restored);
+            default -> {
+                platform.crash(platform.running);
+                restore();
+            }
+        }
+        write(platform.running.getFirst());
+        assertNextClusterHas("good");
+    }
+
+    @Test
+    void aVoterThatHasMissedTheEndOfTheWaitServesInAnOutageWithoutALease() throws IOException {
+        Instance first = restartWithoutALeaseInTheWait();
+        Instance late = platform.launch(2, NO_LEASE).get(1);
         platform.awaitExactly(() -> late.waiting.contains("stored a backup"));
         platform.pass(Duration.ofSeconds(2));
         assertThat(late.waiting).contains("stored a backup");
@@ -185,15 +241,11 @@ class ChoiceOfBackupTest {
         platform.pass(Duration.ofSeconds(1));
         FillableArbiter.takeAway(folder, false);
 
-        Instance back = platform.restart(late, noLease);
+        Instance back = platform.restart(late, NO_LEASE);
         platform.pass(A_WHILE);
 
         assertThat(platform.voters()).contains(back.name());
-        assertThat(ArbiterWatch.get(back.process.system())
-                        .status()
-                        .orElseThrow()
-                        .whyNoCommands())
-                .isEmpty();
+        assertThat(back.waiting).doesNotContain("takes no writes");
     }
 
     @Test
@@ -264,9 +316,7 @@ class ChoiceOfBackupTest {
 
     @Test
     void aStoreThatDoesNotFitIntoItsArbiterStillTakesWrites() throws IOException {
-        Instance restored = restoreOverALaterState();
-        platform.awaitExactly(() -> restored.waiting.contains("stored a backup"));
-        FillableArbiter.fill(folder);
+        Instance restored = fillTheArbiterOf(restoreOverALaterState());
         Duration began = platform.elapsed();
 
         write(restored);

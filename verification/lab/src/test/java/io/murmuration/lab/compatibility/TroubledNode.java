@@ -201,8 +201,8 @@ final class TroubledNode implements ManagedNode {
 
         @Override
         public Optional<ArbiterWatch.Status> arbiter() {
-            return Optional.of(new ArbiterWatch.Status(
-                    "/mnt/backups", 2, 30_000, "it is away", "a backup", "", false, Instant.EPOCH));
+            return Optional.of(
+                    new ArbiterWatch.Status("/mnt/backups", 2, 30_000, "it is away", "a backup", false, Instant.EPOCH));
         }
 
         @Override

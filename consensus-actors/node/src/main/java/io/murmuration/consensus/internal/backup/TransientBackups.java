@@ -96,6 +96,9 @@ public final class TransientBackups {
     /** The backup that the record of this node's cluster has named last; null for none. */
     private volatile @Nullable Saved named;
 
+    /** When the backup was taken that alone has the state of a restored cluster; 0 for none. */
+    private volatile long sourceMillis;
+
     /**
      * Creates the representation of the backups without reading them.
      *
@@ -126,6 +129,7 @@ public final class TransientBackups {
     public TransientBackups insisting(BooleanSupplier condition) {
         TransientBackups view = new TransientBackups(arbiter, names, kept, watched, condition);
         view.named = named;
+        view.sourceMillis = sourceMillis;
         return view;
     }
 
@@ -141,7 +145,7 @@ public final class TransientBackups {
     /**
      * Returns the backup that has most of the store, after reading and checking all of it. One that
      * is newer than the record's counts only if the record's cluster has written it, one whose
-     * replica that continues, or a later one of milestone 4.
+     * replica that continues, or a later one of milestone 4. None from before a restore counts.
      *
      * @param record null if there is none
      * @return empty if there is no backup
@@ -156,6 +160,7 @@ public final class TransientBackups {
                 : names.parse(recorded.file()).map(Entry::revision).orElse(-1L);
         List<Entry> all = written(there);
         all.addAll(imported(there));
+        all.removeIf(each -> record != null && isGivenUp(each, record));
         all.sort(order(there).reversed());
         for (Entry each : all) {
             boolean counts = record == null || names.isImported(each.name()) || each.revision() <= recordedRevision;
@@ -174,6 +179,29 @@ public final class TransientBackups {
             }
         }
         return Optional.empty();
+    }
+
+    /** Only as an import is the restored backup taken alone, without the others of its cluster. */
+    private boolean isGivenUp(Entry backup, ClusterRecord record) {
+        Saved recorded = record.backup();
+        if (record.sourceMillis() == 0 || (recorded != null && recorded.file().equals(backup.name()))) {
+            return false;
+        } else if (names.isImported(backup.name())) {
+            return backup.taken().toEpochMilli() != record.sourceMillis();
+        }
+        try {
+            return record.isGivenUp(headOf(backup.name()).clusterId());
+        } catch (IOException e) {
+            LOG.warn("a backup that the record does not name is left out: reason={}", e.getMessage());
+            return true;
+        }
+    }
+
+    /** The last in this order never makes room. A restored backup stands in for the newest. */
+    private Comparator<Entry> orderToKeep(Set<String> there) {
+        long source = sourceMillis;
+        return Comparator.comparing((Entry each) -> each.taken().toEpochMilli() == source)
+                .thenComparing(order(there));
     }
 
     private static Best describe(String name, LatestBackup backup, boolean isFinal) throws IOException {
@@ -506,7 +534,7 @@ public final class TransientBackups {
         List<Entry> older = written(there);
         older.removeIf(
                 each -> each.revision() > backup.revision() || each.name().equals(name));
-        older.sort(order(there));
+        older.sort(orderToKeep(there));
         FormerGroups inherited = Rotation.copies();
         List<String> missing = backup.head().missing();
         if (!missing.isEmpty()) {
@@ -603,6 +631,11 @@ public final class TransientBackups {
         named = backup;
     }
 
+    /** Notes when the backup was taken that a person has restored; 0 once there is a later one. */
+    public void restoredFrom(long takenMillis) {
+        sourceMillis = takenMillis;
+    }
+
     /**
      * Returns whether there are backups, and nothing shows that a cluster continues them. Its own
      * would outrank and replace them. Where there is a record, that decides.
@@ -641,7 +674,7 @@ public final class TransientBackups {
             try {
                 Set<String> there = list();
                 List<Entry> all = written(there);
-                all.sort(order(there));
+                all.sort(orderToKeep(there));
                 String best = all.isEmpty()
                         ? ""
                         : withLongestLog(all.get(all.size() - 1).name(), there);

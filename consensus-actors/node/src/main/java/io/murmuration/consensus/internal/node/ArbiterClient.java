@@ -221,6 +221,7 @@ final class ArbiterClient implements ArbiterCalls {
         if (record != null && !known.isUnrecorded()) {
             backups.recordNames(record.backup());
         }
+        backups.restoredFrom(known.sourceMillis());
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
         Saved backup = record == null ? null : record.backup();
         ArbiterWatch.Status status = new ArbiterWatch.Status(
@@ -229,7 +230,6 @@ final class ArbiterClient implements ArbiterCalls {
                 record == null ? 0 : record.leaseMillis(),
                 known.problem(),
                 known.loss(),
-                known.whyNoCommands(),
                 known.isUnproven(),
                 backups.timeOf(backup));
         watch.publish(status, rollbacks(), isInCrashLoop() ? backups.revisionOf(backup) : Long.MAX_VALUE);

@@ -18,7 +18,6 @@ public final class ArbiterWatch implements Extension {
      * @param leaseMillis in the record; 0 for none
      * @param problem what an operator has to mend; empty if the arbiter works
      * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
-     * @param whyNoCommands for what a new cluster waits before it takes writes; else empty
      * @param isUnproven whether this process has yet to show that it can use the arbiter
      * @param backup when the backup was taken that the record names; the epoch if there is none
      */
@@ -28,7 +27,6 @@ public final class ArbiterWatch implements Extension {
             long leaseMillis,
             String problem,
             String loss,
-            String whyNoCommands,
             boolean isUnproven,
             Instant backup) {}
 

@@ -269,14 +269,11 @@ final class IdentityCheck {
      * Adds to a status what other replicas need for their own check at the start, and how this node
      * sees the members.
      */
-    Response complete(Response response, boolean stopped, SeenMembers members) {
-        if (!(response instanceof Response.Group group)) {
-            return response;
-        }
+    Response complete(Response.Group group, boolean stopped, SeenMembers members, String whyNoCommands) {
         Raft raft = parts.raft();
         long lastTerm = Math.max(0, raft.termAt(raft.lastIndex()));
-        GroupStatus status =
-                group.status().with(new LogAccount(active && !stopped, lastTerm, extents.all(), life), members);
+        GroupStatus status = group.status()
+                .with(new LogAccount(active && !stopped, lastTerm, extents.all(), life, whyNoCommands), members);
         return new Response.Group(group.id(), status);
     }
 

@@ -768,7 +768,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     @Override
     public void respond(long origin, Response answer) {
-        Response response = identity.complete(answer, stopped, members);
+        Response response = answer instanceof Response.Group status
+                ? identity.complete(status, stopped, members, replica.whyNoCommands())
+                : answer;
         try {
             parts.transport().answer(origin, new Packet.Answer(group, response));
         } catch (IllegalArgumentException unfit) {

@@ -727,7 +727,8 @@ final class TransientStorage {
         if (copy == null && found.isEmpty() && former != null && !former.hasBegunEmpty()) {
             // The backups may still be on their way, and those of an empty store would replace
             // them.
-            throw new IOException(whyNoBackup(former) + ", or delete the record to begin with an empty store");
+            throw new IOException(whyNoBackup(former) + ", or delete the record to "
+                    + (former.sourceMillis() == 0 ? "begin with an empty store" : "continue from the newest backup"));
         }
         Best ofStore = copy == null ? found.orElse(null) : null;
         Origin origin = new Origin(wallMicros, found.map(Best::name).orElse(""), ofStore != null && ofStore.isFinal());
@@ -753,10 +754,15 @@ final class TransientStorage {
     private String whyNoBackup(ClusterRecord former) {
         TransientBackups all = Objects.requireNonNull(backups);
         ClusterRecord.Saved named = former.backup();
-        return named == null
-                ? "the last cluster has brought its store from elsewhere, and has left no backup: start one of its"
-                        + " instances with its files, copy a backup to " + all.locate(all.prefix() + "import.backup")
-                : "the backup " + all.locate(named.file()) + " is missing, and there is no other: put it back";
+        if (named != null) {
+            return "the backup " + all.locate(named.file()) + " is missing, and there is no other: put it back";
+        }
+        String advice = ", and has left no backup: start one of its instances with its files, ";
+        String place = all.locate(all.prefix() + "import.backup");
+        return former.sourceMillis() == 0
+                ? "the last cluster has brought its store from elsewhere" + advice + "copy a backup to " + place
+                : "the last cluster was restored from the backup of " + Instant.ofEpochMilli(former.sourceMillis())
+                        + advice + "repeat the restore, copy that backup to " + place;
     }
 
     /** Also removes the logs that do not count beside this backup. */

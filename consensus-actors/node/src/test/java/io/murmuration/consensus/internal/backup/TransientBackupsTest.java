@@ -314,6 +314,20 @@ class TransientBackupsTest {
     }
 
     @Test
+    void aRestoredBackupStaysInAFullFolderUntilItsClusterHasOneOfItsOwn() throws IOException {
+        Path source = save(shop(9), backup(1, 1));
+        save(shop(9), backup(2, 2));
+        save(shop(9), backup(3, 3));
+        TransientBackups full = withFree(0);
+        full.restoredFrom(NOON.plusSeconds(1).toEpochMilli());
+
+        full.failed(new IOException("No space left on device"));
+        Path own = save(full, backup(4, 4));
+
+        assertThat(files()).containsExactly(name(source), name(own));
+    }
+
+    @Test
     void aSwapThatFindsTheFolderFullMakesRoomButKeepsTheNewestBackup() throws IOException {
         save(shop(9), backup(1, 1));
         Path second = save(shop(9), backup(2, 2));

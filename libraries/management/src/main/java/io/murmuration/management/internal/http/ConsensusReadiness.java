@@ -110,7 +110,8 @@ final class ConsensusReadiness {
             String why = lost.isEmpty() ? store.waiting() : lost;
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
         }
-        String forming = store.arbiter().map(ArbiterWatch.Status::whyNoCommands).orElse("");
+        // The leader says that, as this node may have another arbiter, or none.
+        String forming = leader.get().account().whyNoCommands();
         if (!forming.isEmpty()) {
             return Optional.of(forming);
         }

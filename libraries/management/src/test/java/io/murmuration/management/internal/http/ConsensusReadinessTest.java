@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
@@ -85,8 +86,7 @@ class ConsensusReadinessTest {
     }
 
     private void arbiter(long leaseMillis, String problem) {
-        store.arbiter =
-                Optional.of(new ArbiterWatch.Status("db", 1, leaseMillis, problem, "", "", false, Instant.EPOCH));
+        store.arbiter = Optional.of(new ArbiterWatch.Status("db", 1, leaseMillis, problem, "", false, Instant.EPOCH));
     }
 
     @Test
@@ -136,6 +136,21 @@ class ConsensusReadinessTest {
 
         store.refusesReads = true;
         assertThat(ready("?agreement", 503)).contains("may wait for the arbiter");
+    }
+
+    @Test
+    void noNodeIsReadyWhileTheLeaderTakesNoCommands() throws IOException {
+        group(1, "voter");
+        GroupStatus leader = store.groups.get("");
+        var waits = new GroupStatus.LogAccount(true, 5, List.of(), 1, "it owes a backup");
+        store.groups.put("", leader.with(waits));
+        assertThat(ready("?agreement", 503)).contains("it owes a backup");
+
+        arbiter(0, "");
+        assertThat(ready("?agreement", 503)).contains("it owes a backup");
+
+        store.groups.put("", leader);
+        ready("?agreement", 200);
     }
 
     /** Gives the group these voters beside the leader, and this node that role. */
