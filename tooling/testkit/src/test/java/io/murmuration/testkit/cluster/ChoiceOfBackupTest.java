@@ -183,6 +183,7 @@ class ChoiceOfBackupTest {
     void theLeaderTellsAnInstanceWithoutItsArbiterThatItTakesNoCommands() throws IOException {
         Instance leader = restartWithoutALeaseInTheWait();
         platform.awaitExactly(() -> leader.waiting.contains("stored a backup"));
+        platform.pass(Duration.ofSeconds(1));
         FillableArbiter.takeAway(folder, false);
         String other = "\nmurmuration.consensus.arbiter.url = \"" + FillableArbiter.SCHEME + away + "\"";
         Instance elsewhere = platform.launch(1, NO_LEASE + other).get(0);
@@ -225,6 +226,7 @@ class ChoiceOfBackupTest {
             }
         }
         write(platform.running.getFirst());
+        platform.pass(A_WHILE);
         assertNextClusterHas("good");
     }
 

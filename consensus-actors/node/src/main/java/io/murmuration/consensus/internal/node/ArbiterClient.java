@@ -282,7 +282,9 @@ final class ArbiterClient implements ArbiterCalls {
 
         @Override
         public Optional<Instant> newest() throws IOException {
-            return backups.newest();
+            // What a restore has given up must not put the next backup off.
+            ClusterRecord record = lastRead;
+            return record != null && record.sourceMillis() != 0 ? Optional.empty() : backups.newest();
         }
 
         @Override
