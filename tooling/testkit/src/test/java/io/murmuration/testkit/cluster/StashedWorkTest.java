@@ -290,9 +290,8 @@ class StashedWorkTest {
         assertThat(handled).containsExactly("a", "b", "c", "d");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theEndOfAChildComesAfterTheMessagesThatWaitForABackoff(boolean stopsChildren) {
+    /** The entity watches a child, which its first message stops. */
+    private void watchAChild(boolean stopsChildren) {
         behavior = entity -> Behaviors.setup(context -> {
             ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
             context.watch(helper);
@@ -303,6 +302,9 @@ class StashedWorkTest {
                         }
                         helper.tell("stop");
                         handle(entity, message);
+                        if (message.equals("unwatch")) {
+                            context.unwatch(helper);
+                        }
                         return Behaviors.same();
                     })
                     .onSignal(Terminated.class, _ -> handled.add("ended") ? Behaviors.same() : Behaviors.stopped())
@@ -313,6 +315,12 @@ class StashedWorkTest {
                             .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
                                     .withStopChildren(stopsChildren)));
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theEndOfAChildComesAfterTheMessagesThatWaitForABackoff(boolean stopsChildren) {
+        watchAChild(stopsChildren);
         tell("throw", "a", "b", "open");
 
         // A restart that stops the children ends their watches too.
@@ -321,24 +329,7 @@ class StashedWorkTest {
 
     @Test
     void aMessageThatWaitsBeforeThatNoticeCanWithdrawIt() {
-        behavior = entity -> Behaviors.setup(context -> {
-            ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
-            context.watch(helper);
-            Behavior<String> work = Behaviors.receive(String.class)
-                    .onAnyMessage(message -> {
-                        helper.tell("stop");
-                        handle(entity, message);
-                        context.unwatch(helper);
-                        return Behaviors.same();
-                    })
-                    .onSignal(Terminated.class, _ -> handled.add("ended") ? Behaviors.same() : Behaviors.stopped())
-                    .build();
-            return loading(
-                    entity,
-                    Behaviors.supervise(work)
-                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
-                                    .withStopChildren(false)));
-        });
+        watchAChild(false);
         tell("throw", "unwatch", "open", "last");
 
         assertThat(handled).containsExactly("throw", "unwatch", "last");
