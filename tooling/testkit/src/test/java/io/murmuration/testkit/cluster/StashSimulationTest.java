@@ -226,10 +226,11 @@ class StashSimulationTest {
             assertThat(confirmed).as("%sthe order of durable messages", all).isEqualTo(sent);
             for (Letter each : letters.stream().filter(any -> any.isStored).toList()) {
                 assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
-                int causes = each.timesSet + (each.work == Work.FAILS_ONCE ? 1 : 0);
+                int causes = each.timesSet + (each.work == Work.FAILS_ONCE || each.work == Work.THROWS_ONCE ? 1 : 0);
                 // A reminder may leave its stash just after its delivery has been given up.
                 int late = hasWaitedLong && each.way == Way.REMINDER ? 1 : 0;
-                if (!hasThrown) {
+                // An exception fails the messages whose handlers it passes, and no earlier one.
+                if (!hasThrown || each.turn != Turn.OPENS) {
                     assertThat(each.runs).as("%sthe runs of %s", all, each).isLessThanOrEqualTo(causes + late);
                 }
             }

@@ -290,6 +290,59 @@ class StashedWorkTest {
         assertThat(handled).containsExactly("a", "b", "c", "d");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"restart", "backoff", "none"})
+    void aHandledMessageDoesNotComeAgainBecauseALaterOneOfItsStashThrows(String supervision) {
+        SupervisorStrategy strategy = supervision.equals("restart")
+                ? SupervisorStrategy.restart()
+                : SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0);
+        behavior = entity -> loading(
+                entity,
+                supervision.equals("none")
+                        ? ready(entity)
+                        : Behaviors.supervise(ready(entity)).onFailure(strategy));
+        cluster.await(ann().send("pay"));
+        cluster.time().advance(SECOND);
+
+        tell("throw", "open", "open");
+        settle();
+
+        assertThat(handled).containsOnlyOnce("pay", "throw");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageThatHasWaitedForABackoffWithdrawsWhatFellDueAfterIt(boolean isTimer) {
+        behavior = entity -> Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
+            Behavior<String> work = Behaviors.receiveMessage(message -> {
+                handle(entity, message);
+                if (message.equals("arm") && isTimer) {
+                    timers.startSingleTimer("key", "late", Duration.ZERO);
+                } else if (message.equals("arm")) {
+                    context.watchWith(helper, "late");
+                    helper.tell("stop");
+                } else if (message.equals("disarm")) {
+                    timers.cancel("key");
+                    context.unwatch(helper);
+                }
+                return Behaviors.same();
+            });
+            return loading(
+                    entity,
+                    Behaviors.supervise(work)
+                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
+                                    .withStopChildren(false)));
+        }));
+        ann().tell("throw");
+        ann().tell("arm");
+        // The test kit gives other actors and the timer their turns between these.
+        IntStream.range(0, 500).forEach(_ -> ann().tell("between"));
+        tell("disarm", "open", "last");
+
+        assertThat(handled).endsWith("disarm", "last").doesNotContain("late");
+    }
+
     /** The entity watches a child, which its first message stops. */
     private void watchAChild(boolean stopsChildren) {
         behavior = entity -> Behaviors.setup(context -> {

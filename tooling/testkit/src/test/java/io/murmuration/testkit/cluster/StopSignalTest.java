@@ -19,6 +19,7 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
@@ -603,6 +604,42 @@ class StopSignalTest {
         cluster.time().advance(Duration.ofSeconds(10));
 
         assertThat(log).hasSize(120);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackoffThatEndsInAPauseRestartsNothingAfterTheSession(boolean isChild) {
+        List<Node> hosts = new CopyOnWriteArrayList<>();
+        Entities<String> accounts = everywhere(node -> EntityType.<String>of("account", String.class, 1, entity -> {
+            hosts.add(node);
+            Behavior<String> work = Behaviors.supervise(Behaviors.<String>setup(_ -> {
+                        log.add("starts, valid: " + entity.isValid());
+                        return Behaviors.receiveMessage(_ -> {
+                            throw new IllegalStateException("as the test wants");
+                        });
+                    }))
+                    .onFailure(SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0));
+            return !isChild
+                    ? work
+                    : Behaviors.setup(context -> {
+                        ActorRef<String> child = context.spawnAnonymous(Coordination.guardChild(work));
+                        return Behaviors.receiveMessage(message -> {
+                            child.tell(message);
+                            return Behaviors.same();
+                        });
+                    });
+        }));
+        accounts.entity("ann").tell("throw");
+        cluster.await("the start", () -> log.size() == 1);
+        cluster.time().advance(Duration.ofMillis(100));
+
+        Node first = hosts.getFirst();
+        cluster.faults().pause(first);
+        cluster.time().advance(Duration.ofSeconds(20));
+        cluster.faults().resume(first);
+        cluster.time().advance(Duration.ofSeconds(5));
+
+        assertThat(log).containsExactly("starts, valid: true");
     }
 
     @Test

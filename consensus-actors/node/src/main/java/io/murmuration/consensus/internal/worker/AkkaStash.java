@@ -9,6 +9,7 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.internal.adapter.ActorAdapter;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
@@ -41,6 +42,7 @@ final class AkkaStash {
     private static final Field COUNT = field(RestartSupervisor.class, "restartCount");
     private static final Field DEADLINE = field(RestartSupervisor.class, "deadline");
     private static final Field QUEUED = field(ActorCell.class, "terminatedQueued");
+    private static final Field BEHAVIOR = field(ActorAdapter.class, "behavior");
     private static final String HANDLING = "$HandlingCommands";
 
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
@@ -180,6 +182,31 @@ final class AkkaStash {
     static Behavior<Object> signal(TypedActorContext<Object> actor, Signal signal) {
         Behavior<?> inside = ((InterceptorImpl<?, ?>) actor.asScala().currentBehavior()).nestedBehavior();
         return Behavior.interpretSignal(inside.unsafeCast(), actor, signal);
+    }
+
+    /**
+     * Does now what Akka does with the result of a guard when the actor returns.
+     *
+     * @return the behavior of the actor, with its guard
+     */
+    static Behavior<Object> become(TypedActorContext<Object> actor, EntityGuard guard, Behavior<Object> next) {
+        boolean hasGuard = Behavior.existsInStack(
+                next, each -> each instanceof InterceptorImpl<?, ?> outer && guard.equals(outer.interceptor()));
+        Behavior<Object> whole = hasGuard ? next : behind(guard, actor.asScala().currentBehavior(), next);
+        try {
+            BEHAVIOR.set(cellOf(actor).actor(), whole);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+        return whole;
+    }
+
+    /** An interceptor around an unstashing to {@code same} comes to stand before the guard. */
+    @SuppressWarnings("unchecked") // Each takes what the guard passes on.
+    private static Behavior<Object> behind(EntityGuard guard, Behavior<Object> whole, Behavior<Object> next) {
+        var outer = (InterceptorImpl<Object, Object>) whole;
+        return outer.replaceNested(
+                guard.equals(outer.interceptor()) ? next : behind(guard, outer.nestedBehavior(), next));
     }
 
     /** Returns whether a supervisor waits for the end of this child before its restart. */

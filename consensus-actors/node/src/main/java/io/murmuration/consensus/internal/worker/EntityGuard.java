@@ -71,7 +71,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** The messages that have come while Akka would only have stashed them; null for none. */
     private @Nullable ArrayDeque<Object> held;
 
-    /** Whether {@link Resume} is in the mailbox. */
+    /** Whether those messages are having their turns. */
     private boolean resumes;
 
     /** Whether the region knows that deferred messages keep it from being idle. */
@@ -340,6 +340,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        return resume(context, guard(context, message, target));
+    }
+
+    private Behavior<Object> guard(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         run.busy().enter();
         run.begin(this);
         Thread outer = enter();
@@ -356,8 +360,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             Behavior<Object> current = context.asScala().currentBehavior();
             // Unstashing to same enters the actor again, and those messages have had their turn.
             Object due = outer == null ? due(message, current) : defers(message, current, null) ? null : message;
-            return resume(
-                    context, due == null ? Behaviors.same() : checkStashed(context, receive(context, due, target)));
+            Behavior<Object> next =
+                    due == null ? Behaviors.same() : checkStashed(context, receive(context, due, target));
+            if (message == Resume.INSTANCE && due != null && Behavior.isUnhandled(next)) {
+                context.asScala().onUnhandled(due);
+                return Behaviors.same();
+            }
+            return next;
         } catch (Throwable e) {
             return failed(context, e);
         } finally {
@@ -379,8 +388,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** Returns the message whose turn it is; null if all have to wait. */
     private @Nullable Object due(Object message, Behavior<Object> current) {
         if (message == Resume.INSTANCE) {
-            resumes = false;
-            return AkkaStash.wouldTake(current) ? null : nextHeld();
+            return nextHeld();
         } else if ((!holds() && !AkkaStash.wouldTake(current)) || AkkaStash.isOwn(message)) {
             return message;
         }
@@ -407,22 +415,31 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return first;
     }
 
-    /** What the actor has handled may have ended its write or its backoff. */
-    private Behavior<Object> resume(TypedActorContext<Object> context, Behavior<Object> next) {
+    /**
+     * What the actor has handled may have ended its write or its backoff. The messages that have
+     * waited then follow at once, as from Akka's stash. A timer or a watch that they end can be
+     * withdrawn only while its message is still in the mailbox.
+     */
+    private Behavior<Object> resume(TypedActorContext<Object> context, Behavior<Object> first) {
+        if (resumes || thread != null) {
+            return first;
+        }
+        Behavior<Object> next = first;
+        while (holds() && Behavior.isAlive(next)) {
+            Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
+            if (AkkaStash.isInBackoff(now) && held != null && held.contains(StopSignal.STOP)) {
+                // Its messages have waited in the region, and go to the next life.
+                return Behaviors.stopped();
+            } else if (AkkaStash.wouldTake(now)) {
+                break;
+            }
+            resumes = true;
+            next = Behavior.interpretMessage(AkkaStash.become(context, this, now), context, Resume.INSTANCE);
+            resumes = false;
+        }
         if (isAtWork != (stashed != null && stashed.hasDeferred())) {
             isAtWork = !isAtWork;
             run.region.asks(entity, isAtWork);
-        }
-        if (!holds() || !Behavior.isAlive(next)) {
-            return next;
-        }
-        Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
-        if (AkkaStash.isInBackoff(now) && held != null && held.contains(StopSignal.STOP)) {
-            // Its messages have waited in the region, and go to the next life.
-            return Behaviors.stopped();
-        } else if (!resumes && !AkkaStash.wouldTake(now)) {
-            resumes = true;
-            context.asJava().getSelf().tell(Resume.INSTANCE);
         }
         return next;
     }
@@ -610,11 +627,16 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
+        Behavior<Object> next = guard(context, signal, target);
+        return signal instanceof PostStop ? next : resume(context, next);
+    }
+
+    private Behavior<Object> guard(TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         run.busy().enter(signal);
         run.begin(this);
         Thread outer = enter();
         try {
-            if (signal instanceof Terminated && !isValid()) {
+            if (LeadershipInterceptor.beginsWork(signal) && !isValid()) {
                 return expired();
             } else if (signal instanceof Terminated ended
                     && holds()
@@ -633,7 +655,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             took.accept(next);
-            return signal instanceof PostStop ? next : resume(context, checkStashed(context, next));
+            return signal instanceof PostStop ? next : checkStashed(context, next);
         } catch (Throwable e) {
             return failed(context, e);
         } finally {

@@ -2,8 +2,9 @@ package io.murmuration.consensus.internal.worker;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
-import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.internal.client.ListenerCalls;
@@ -12,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes messages of any class, and the ends of watched actors, to the child of a worker or an
- * entity only while this node certainly leads its election.
+ * Starts the child of a worker or an entity, and passes messages of any class and signals to it,
+ * only while this node certainly leads its election.
  */
 final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
@@ -36,6 +37,9 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     @Override
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
+        if (!run.leadership.isValid()) {
+            return expired();
+        }
         busy.enter();
         return run(context, () -> target.start(context));
     }
@@ -56,14 +60,25 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         return Behaviors.same();
     }
 
+    /** The end of a backoff is a signal too, with which Akka runs the setup and its stash. */
+    static boolean beginsWork(Signal signal) {
+        return !(signal instanceof PostStop || signal instanceof PreRestart);
+    }
+
     /**
-     * An actor that missed such an end would wait for ever if the session were confirmed after all.
+     * The session may be confirmed after all. The child would then wait for ever for what it has
+     * missed, and its parent for the child, so both end.
      */
+    private Behavior<Object> expired() {
+        run.region.expired(run);
+        return Behaviors.stopped();
+    }
+
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-        if (signal instanceof Terminated && !run.leadership.isValid()) {
-            return Behaviors.stopped();
+        if (beginsWork(signal) && !run.leadership.isValid()) {
+            return expired();
         }
         busy.enter(signal);
         return run(context, () -> target.apply(context, signal));

@@ -66,6 +66,9 @@ final class StashedMessages {
         /** Whether it has handled one since the actor last returned. */
         boolean wasInHand;
 
+        /** Whether the handler of its last part has returned, with all that it has unstashed. */
+        boolean hasReturned;
+
         /** Whether its first handler runs. Unstashing to {@code same} enters the actor again. */
         boolean isNew = true;
 
@@ -104,6 +107,7 @@ final class StashedMessages {
         void resume() {
             isInHand = true;
             wasInHand = true;
+            hasReturned = false;
             others.addAll(stashes.elements());
         }
 
@@ -277,21 +281,24 @@ final class StashedMessages {
     Consumer<Behavior<?>> takes(Object element, Behavior<?> before) {
         boolean waits = AkkaStash.wouldTake(before);
         Map<Object, List<@Nullable Object>> marks = AkkaStash.restartsOf(before);
+        boolean isNext = !waits && !AkkaStash.isOfWrite(element);
+        if (isNext && !isUnsure) {
+            // This element may fail, which must not count against those before it.
+            confirmEach(each -> each.hasReturned && each.parts.isEmpty());
+        }
         List<Waiting> interrupted = all.stream().filter(each -> each.isInHand).toList();
         all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
+        List<Waiting> taken = all.stream().filter(each -> each.isInHand).toList();
         Stored outer = inHand;
-        if (!waits && !AkkaStash.isOfWrite(element)) {
-            lastTaken = all.stream()
-                    .filter(each -> each.isInHand)
-                    .map(each -> each.message)
-                    .findFirst()
-                    .orElse(null);
+        if (isNext) {
+            lastTaken = taken.isEmpty() ? null : taken.getFirst().message;
         }
         inHand = lastTaken;
         return next -> {
             inHand = outer;
             Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
             all.forEach(each -> each.took(now, now != before));
+            taken.forEach(each -> each.hasReturned = true);
             // The next element may replace the supervisor, with its count.
             if (AkkaStash.hasRestarted(marks, before)) {
                 restarted();
@@ -345,7 +352,8 @@ final class StashedMessages {
         inHand = null;
         isUnsure = false;
         if (!AkkaStash.wouldTake(now)) {
-            all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
+            all.removeIf(each -> !each.isNew && isLeftBehind(each, actor, now));
+            confirmEach(each -> each.hasLeft(now));
         }
     }
 
@@ -369,17 +377,20 @@ final class StashedMessages {
         return isGone;
     }
 
-    private boolean hasLeft(Waiting waiting, Behavior<?> now) {
-        if (!waiting.hasLeft(now)) {
-            return false;
-        }
+    private void confirmEach(Predicate<Waiting> isHandled) {
+        List<Waiting> done =
+                all.stream().filter(each -> !each.isNew && isHandled.test(each)).toList();
+        all.removeAll(done);
+        done.forEach(this::confirm);
+    }
+
+    private void confirm(Waiting waiting) {
         // The name of a reminder may be used again, so it does not identify one.
         if (waiting.delivery.isCompletedExceptionally()
                 && !waiting.message.settlement().isOfReminder()) {
             unconfirmed = waiting;
         }
         waiting.handled.complete(waiting.successor == null ? waiting.work : waiting.successor.after(waiting.work));
-        return true;
     }
 
     /** Lets those come again that the behavior may have handled before it failed. */

@@ -210,6 +210,6 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     /** Akka drops a guard with the same one inside it, so they do not pile up. */
     @Override
     public boolean isSame(BehaviorInterceptor<Object, Object> other) {
-        return !isUnstashing && deferred == 0 && ((Object) other) instanceof UnstashGuard;
+        return equals(other) || (!isUnstashing && deferred == 0 && ((Object) other) instanceof UnstashGuard);
     }
 }
