@@ -4,12 +4,14 @@ import static io.murmuration.testkit.cluster.ArbiterTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -195,12 +197,49 @@ class ChoiceOfBackupTest {
         assertThat(whyNoCommands(elsewhere)).isEmpty();
     }
 
+    private Path save(Instance at, String name) throws IOException {
+        Backup backup = platform.await(at.coordination.backup());
+        try (OutputStream file = Files.newOutputStream(away.resolve(name))) {
+            backup.writeTo(file);
+        }
+        return away.resolve(name);
+    }
+
+    @Test
+    void aGroupThatARestoredBackupMissesDoesNotComeFromAReplacedOne() throws IOException {
+        runClusterWith("old");
+        // This instance does not run the group, and its backup has only the store.
+        Backup whole = platform.await(startAndSettle().coordination.backup());
+        Backup.Head head = whole.head();
+        good = away.resolve("good");
+        try (OutputStream file = Files.newOutputStream(good)) {
+            new Backup(
+                            new Backup.Head(head.clusterId(), head.node(), head.taken(), true, List.of("memo")),
+                            List.of(whole.group(Coordination.STORE)))
+                    .writeTo(file);
+        }
+        platform.stop(platform.running);
+        List<String> before = backups();
+
+        write(restore());
+        platform.stop(platform.running);
+
+        List<String> own =
+                backups().stream().filter(name -> !before.contains(name)).toList();
+        assertThat(own).isNotEmpty();
+        for (String name : own) {
+            try (InputStream file = Files.newInputStream(folder.resolve(name))) {
+                assertThat(Backup.verify(file).groups()).map(Backup.Group::name).containsExactly(Coordination.STORE);
+            }
+        }
+    }
+
     private String whyNoCommands(Instance asked) {
         return platform.await(asked.coordination.admin().status()).account().whyNoCommands();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"import", "restore", "files"})
+    @ValueSource(strings = {"import", "restore", "files", "save"})
     void whatARestoreHasGivenUpNeverComesBackByItself(String wayOut) throws IOException {
         good = Files.copy(folder.resolve(Collections.max(runClusterWith("good"))), away.resolve("good"));
         Path bad = folder.resolve(Collections.max(runClusterWith("bad")));
@@ -210,6 +249,8 @@ class ChoiceOfBackupTest {
         Files.copy(bad, imported);
         Instance restored = fillTheArbiterOf(restore());
         write(restored);
+        platform.await(restored.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE));
+        Path own = save(restored, "own");
         platform.crash(platform.running);
         FillableArbiter.free(folder);
 
@@ -219,6 +260,7 @@ class ChoiceOfBackupTest {
 
         switch (wayOut) {
             case "import" -> Files.copy(good, imported, StandardCopyOption.REPLACE_EXISTING);
+            case "save" -> Files.copy(own, imported, StandardCopyOption.REPLACE_EXISTING);
             case "files" -> platform.restart(restored);
             default -> {
                 platform.crash(platform.running);

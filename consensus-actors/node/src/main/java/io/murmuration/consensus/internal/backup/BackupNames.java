@@ -33,6 +33,11 @@ final class BackupNames {
     /** A backup, with the revision and the index of its store. */
     record Entry(String name, long revision, long index, Instant taken) {
 
+        /** @param millis 0 for no time */
+        boolean isTakenAt(long millis) {
+            return millis != 0 && taken.toEpochMilli() == millis;
+        }
+
         static Entry of(String name, Backup.Summary summary) throws IOException {
             Backup.Group store = BackupReader.storeOf(summary);
             return new Entry(

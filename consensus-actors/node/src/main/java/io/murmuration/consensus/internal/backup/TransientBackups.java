@@ -32,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +100,9 @@ public final class TransientBackups {
     /** When the backup was taken that alone has the state of a restored cluster; 0 for none. */
     private volatile long sourceMillis;
 
+    /** Says which clusters that restore has replaced. */
+    private volatile LongPredicate isReplaced = _ -> false;
+
     /**
      * Creates the representation of the backups without reading them.
      *
@@ -129,7 +133,7 @@ public final class TransientBackups {
     public TransientBackups insisting(BooleanSupplier condition) {
         TransientBackups view = new TransientBackups(arbiter, names, kept, watched, condition);
         view.named = named;
-        view.sourceMillis = sourceMillis;
+        view.restoredFrom(sourceMillis, isReplaced);
         return view;
     }
 
@@ -186,11 +190,15 @@ public final class TransientBackups {
         Saved recorded = record.backup();
         if (record.sourceMillis() == 0 || (recorded != null && recorded.file().equals(backup.name()))) {
             return false;
-        } else if (names.isImported(backup.name())) {
-            return backup.taken().toEpochMilli() != record.sourceMillis();
         }
+        boolean isSource = names.isImported(backup.name()) && backup.isTakenAt(record.sourceMillis());
+        return !isSource && isOf(record::isGivenUp, backup);
+    }
+
+    /** A backup that cannot be read may be of any cluster. */
+    private boolean isOf(LongPredicate clusters, Entry backup) {
         try {
-            return record.isGivenUp(headOf(backup.name()).clusterId());
+            return clusters.test(headOf(backup.name()).clusterId());
         } catch (IOException e) {
             LOG.warn("a backup that the record does not name is left out: reason={}", e.getMessage());
             return true;
@@ -199,9 +207,15 @@ public final class TransientBackups {
 
     /** The last in this order never makes room. A restored backup stands in for the newest. */
     private Comparator<Entry> orderToKeep(Set<String> there) {
-        long source = sourceMillis;
-        return Comparator.comparing((Entry each) -> each.taken().toEpochMilli() == source)
-                .thenComparing(order(there));
+        long source = sourceMillis; // It must not change within a sort.
+        return Comparator.comparing((Entry each) -> each.isTakenAt(source)).thenComparing(order(there));
+    }
+
+    /** Returns the backup from which the next one takes the groups that it misses. */
+    private Optional<Entry> previous(List<Entry> older, Set<String> there) {
+        return older.stream()
+                .filter(each -> sourceMillis == 0 || each.isTakenAt(sourceMillis) || !isOf(isReplaced, each))
+                .max(order(there));
     }
 
     private static Best describe(String name, LatestBackup backup, boolean isFinal) throws IOException {
@@ -545,10 +559,9 @@ public final class TransientBackups {
                 }
             });
         }
-        Backup whole = older.isEmpty()
-                ? backup
-                : Rotation.inheriting(
-                        backup, () -> stream(older.get(older.size() - 1).name()), inherited);
+        Backup whole = previous(older, there)
+                .map(last -> Rotation.inheriting(backup, () -> stream(last.name()), inherited))
+                .orElse(backup);
         List<Entry> spared = backup.head().current() ? List.of() : lastOfOthers(older, name, backup);
         // The newest stays in the list, as it never makes room.
         older.subList(0, Math.max(0, older.size() - 1)).removeAll(spared);
@@ -632,7 +645,8 @@ public final class TransientBackups {
     }
 
     /** Notes when the backup was taken that a person has restored; 0 once there is a later one. */
-    public void restoredFrom(long takenMillis) {
+    public void restoredFrom(long takenMillis, LongPredicate replaced) {
+        isReplaced = replaced;
         sourceMillis = takenMillis;
     }
 
@@ -675,9 +689,9 @@ public final class TransientBackups {
                 Set<String> there = list();
                 List<Entry> all = written(there);
                 all.sort(orderToKeep(there));
-                String best = all.isEmpty()
+                String best = all.isEmpty() || all.getLast().isTakenAt(sourceMillis)
                         ? ""
-                        : withLongestLog(all.get(all.size() - 1).name(), there);
+                        : withLongestLog(all.getLast().name(), there);
                 all.sort(Comparator.comparing(each -> each.name().equals(best)));
                 makeRoom(all, true);
             } catch (IOException e) {

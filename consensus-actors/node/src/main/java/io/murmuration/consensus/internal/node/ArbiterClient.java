@@ -221,7 +221,7 @@ final class ArbiterClient implements ArbiterCalls {
         if (record != null && !known.isUnrecorded()) {
             backups.recordNames(record.backup());
         }
-        backups.restoredFrom(known.sourceMillis());
+        backups.restoredFrom(known.sourceMillis(), record == null ? _ -> true : record::isGivenUp);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
         Saved backup = record == null ? null : record.backup();
         ArbiterWatch.Status status = new ArbiterWatch.Status(

@@ -762,7 +762,8 @@ final class TransientStorage {
         return former.sourceMillis() == 0
                 ? "the last cluster has brought its store from elsewhere" + advice + "copy a backup to " + place
                 : "the last cluster was restored from the backup of " + Instant.ofEpochMilli(former.sourceMillis())
-                        + advice + "repeat the restore, copy that backup to " + place;
+                        + ", which has replaced all others" + advice + "repeat the restore, copy that backup to "
+                        + place;
     }
 
     /** Also removes the logs that do not count beside this backup. */
