@@ -316,12 +316,12 @@ class StashedWorkTest {
         behavior = entity -> Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
             Behavior<String> work = Behaviors.receiveMessage(message -> {
+                helper.tell("stop");
                 handle(entity, message);
                 if (message.equals("arm") && isTimer) {
                     timers.startSingleTimer("key", "late", Duration.ZERO);
                 } else if (message.equals("arm")) {
                     context.watchWith(helper, "late");
-                    helper.tell("stop");
                 } else if (message.equals("disarm")) {
                     timers.cancel("key");
                     context.unwatch(helper);
@@ -334,13 +334,9 @@ class StashedWorkTest {
                             .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
                                     .withStopChildren(false)));
         }));
-        ann().tell("throw");
-        ann().tell("arm");
-        // The test kit gives other actors and the timer their turns between these.
-        IntStream.range(0, 500).forEach(_ -> ann().tell("between"));
-        tell("disarm", "open", "last");
+        tell("throw", "arm", "disarm", "open", "last");
 
-        assertThat(handled).endsWith("disarm", "last").doesNotContain("late");
+        assertThat(handled).containsExactly("throw", "arm", "disarm", "last");
     }
 
     /** The entity watches a child, which its first message stops. */

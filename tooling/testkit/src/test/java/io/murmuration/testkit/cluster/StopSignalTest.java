@@ -615,10 +615,12 @@ class StopSignalTest {
             Behavior<String> work = Behaviors.supervise(Behaviors.<String>setup(_ -> {
                         log.add("starts, valid: " + entity.isValid());
                         return Behaviors.receiveMessage(_ -> {
+                            // The end of this backoff is then the first timer that is overdue.
+                            cluster.faults().pause(node);
                             throw new IllegalStateException("as the test wants");
                         });
                     }))
-                    .onFailure(SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0));
+                    .onFailure(SupervisorStrategy.restartWithBackoff(Duration.ofMillis(1), Duration.ofMillis(1), 0));
             return !isChild
                     ? work
                     : Behaviors.setup(context -> {
@@ -631,12 +633,9 @@ class StopSignalTest {
         }));
         accounts.entity("ann").tell("throw");
         cluster.await("the start", () -> log.size() == 1);
-        cluster.time().advance(Duration.ofMillis(100));
-
-        Node first = hosts.getFirst();
-        cluster.faults().pause(first);
         cluster.time().advance(Duration.ofSeconds(20));
-        cluster.faults().resume(first);
+
+        cluster.faults().resume(hosts.getFirst());
         cluster.time().advance(Duration.ofSeconds(5));
 
         assertThat(log).containsExactly("starts, valid: true");

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups with the groups of applications. */
 class GroupBackupsTest {
@@ -149,22 +151,25 @@ class GroupBackupsTest {
         assertThat(kept()).containsExactly(5L, 6L);
     }
 
-    @Test
-    void aRecordThatNeedsRoomLeavesTheBackupWithTheLongestLog() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecordThatNeedsRoomLeavesTheRestoredBackupOrElseThatWithTheLongestLog(boolean isRestored) throws IOException {
         TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
         backups.save(notCurrent("a", 5, 10), bytes -> {});
-        backups.save(notCurrent("b", 6, 1), bytes -> {});
+        Backup shorter = notCurrent("b", 6, 1);
+        backups.save(shorter, bytes -> {});
+        backups.restoredFrom(isRestored ? shorter.head().taken().toEpochMilli() : 0, _ -> isRestored);
 
         backups.failed(new IOException("No space left on device"));
 
-        assertThat(kept()).containsExactly(5L);
+        assertThat(kept()).containsExactly(isRestored ? 6L : 5L);
     }
 
     private static Backup notCurrent(String node, int applied, int entries) {
         Chunks content = Objects.requireNonNull(backup(applied, entries).group("counter"))
                 .content();
         return new Backup(
-                new Backup.Head(CLUSTER, node, Instant.EPOCH, false, List.of()),
+                new Backup.Head(CLUSTER, node, Instant.ofEpochSecond(applied), false, List.of()),
                 List.of(new FrozenGroup("store", applied, 2, applied, content)));
     }
 

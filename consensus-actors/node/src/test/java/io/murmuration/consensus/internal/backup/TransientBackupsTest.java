@@ -313,16 +313,10 @@ class TransientBackupsTest {
         assertThat(files()).containsExactly(name(fifth), name(sixth));
     }
 
-    /** Returns the last backup of a voter, whose log ends at this index. */
-    private static Backup lastOf(String node, long index) {
-        Backup.Head head = new Backup.Head(1, node, NOON.plusSeconds(index), false, List.of());
-        return new Backup(head, List.of(new FrozenGroup(Coordination.STORE, index, 1, 1, () -> null)));
-    }
-
     @Test
     void aRestoredBackupStaysInAFullFolderUntilItsClusterHasOneOfItsOwn() throws IOException {
-        Path source = save(shop(9), lastOf("n1", 1));
-        save(shop(9), lastOf("n2", 2));
+        Path source = save(shop(9), backup(1, 1));
+        save(shop(9), backup(2, 2));
         TransientBackups full = withFree(0);
         full.restoredFrom(NOON.plusSeconds(1).toEpochMilli(), _ -> true);
 
