@@ -334,9 +334,13 @@ class StashedWorkTest {
                             .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
                                     .withStopChildren(false)));
         }));
-        tell("throw", "arm", "disarm", "open", "last");
+        ann().tell("throw");
+        ann().tell("arm");
+        // So many outlast the turn of an actor on its thread.
+        IntStream.range(0, 500).forEach(_ -> ann().tell("between"));
+        tell("disarm", "open", "last");
 
-        assertThat(handled).containsExactly("throw", "arm", "disarm", "last");
+        assertThat(handled).endsWith("disarm", "last").doesNotContain("late");
     }
 
     /** The entity watches a child, which its first message stops. */

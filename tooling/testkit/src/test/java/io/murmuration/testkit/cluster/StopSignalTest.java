@@ -609,18 +609,19 @@ class StopSignalTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aBackoffThatEndsInAPauseRestartsNothingAfterTheSession(boolean isChild) {
+        Duration backoff = Duration.ofMillis(1_007);
+        List<Duration> thrown = new CopyOnWriteArrayList<>();
         List<Node> hosts = new CopyOnWriteArrayList<>();
         Entities<String> accounts = everywhere(node -> EntityType.<String>of("account", String.class, 1, entity -> {
             hosts.add(node);
             Behavior<String> work = Behaviors.supervise(Behaviors.<String>setup(_ -> {
                         log.add("starts, valid: " + entity.isValid());
                         return Behaviors.receiveMessage(_ -> {
-                            // The end of this backoff is then the first timer that is overdue.
-                            cluster.faults().pause(node);
+                            thrown.add(cluster.time().elapsed());
                             throw new IllegalStateException("as the test wants");
                         });
                     }))
-                    .onFailure(SupervisorStrategy.restartWithBackoff(Duration.ofMillis(1), Duration.ofMillis(1), 0));
+                    .onFailure(SupervisorStrategy.restartWithBackoff(backoff, backoff, 0));
             return !isChild
                     ? work
                     : Behaviors.setup(context -> {
@@ -632,7 +633,11 @@ class StopSignalTest {
                     });
         }));
         accounts.entity("ann").tell("throw");
-        cluster.await("the start", () -> log.size() == 1);
+        cluster.await("the exception", () -> !thrown.isEmpty());
+        // The end of the backoff is the first timer that is overdue after the pause.
+        Duration end = thrown.getFirst().plus(backoff);
+        cluster.time().advance(end.minus(cluster.time().elapsed()).minusMillis(1));
+        cluster.faults().pause(hosts.getFirst());
         cluster.time().advance(Duration.ofSeconds(20));
 
         cluster.faults().resume(hosts.getFirst());
