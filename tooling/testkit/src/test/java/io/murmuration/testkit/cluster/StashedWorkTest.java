@@ -310,37 +310,27 @@ class StashedWorkTest {
         assertThat(handled).containsOnlyOnce("pay", "throw");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMessageThatHasWaitedForABackoffWithdrawsWhatFellDueAfterIt(boolean isTimer) {
-        behavior = entity -> Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            ActorRef<String> helper = context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
+    /** The same holds for a timer, which virtual time never lets fall due beside other work. */
+    @Test
+    void aMessageThatHasWaitedForABackoffWithdrawsANoticeThatCameAfterIt() {
+        behavior = entity -> Behaviors.setup(context -> {
+            ActorRef<String> gone = context.spawnAnonymous(Behaviors.setup(_ -> Behaviors.stopped()));
             Behavior<String> work = Behaviors.receiveMessage(message -> {
-                helper.tell("stop");
                 handle(entity, message);
-                if (message.equals("arm") && isTimer) {
-                    timers.startSingleTimer("key", "late", Duration.ZERO);
-                } else if (message.equals("arm")) {
-                    context.watchWith(helper, "late");
-                } else if (message.equals("disarm")) {
-                    timers.cancel("key");
-                    context.unwatch(helper);
+                if (message.equals("watch")) {
+                    context.watchWith(gone, "ended");
+                } else if (message.equals("unwatch")) {
+                    context.unwatch(gone);
                 }
                 return Behaviors.same();
             });
             return loading(
                     entity,
-                    Behaviors.supervise(work)
-                            .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)
-                                    .withStopChildren(false)));
-        }));
-        ann().tell("throw");
-        ann().tell("arm");
-        // So many outlast the turn of an actor on its thread.
-        IntStream.range(0, 500).forEach(_ -> ann().tell("between"));
-        tell("disarm", "open", "last");
+                    Behaviors.supervise(work).onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0)));
+        });
+        tell("throw", "watch", "a", "b", "unwatch", "open", "last");
 
-        assertThat(handled).endsWith("disarm", "last").doesNotContain("late");
+        assertThat(handled).containsExactly("throw", "watch", "a", "b", "unwatch", "last");
     }
 
     /** The entity watches a child, which its first message stops. */

@@ -634,9 +634,10 @@ class StopSignalTest {
         }));
         accounts.entity("ann").tell("throw");
         cluster.await("the exception", () -> !thrown.isEmpty());
-        // The end of the backoff is the first timer that is overdue after the pause.
+        // The end of the backoff is the first thing that reaches the node after the pause.
         Duration end = thrown.getFirst().plus(backoff);
         cluster.time().advance(end.minus(cluster.time().elapsed()).minusMillis(1));
+        cluster.faults().isolate(hosts.getFirst());
         cluster.faults().pause(hosts.getFirst());
         cluster.time().advance(Duration.ofSeconds(20));
 
