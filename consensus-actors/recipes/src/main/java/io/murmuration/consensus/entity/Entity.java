@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One life of an entity or of a worker, from its start to its stop. A node may have millions, so an
- * idle one has no collection. Other threads may read id, slot and the two flags.
+ * idle one has no collection. Other threads may read id, slot and the volatile flags.
  *
  * @param <C> contents of messages
  * @param <A> actors
@@ -32,7 +32,7 @@ public final class Entity<C, A> {
 
     boolean hasTaken;
     volatile boolean stopping;
-    boolean halted;
+    volatile boolean halted;
 
     /** Whether it has asked to be stopped. */
     boolean passivates;
@@ -67,6 +67,11 @@ public final class Entity<C, A> {
     /** Returns whether it gets no more messages by its id. */
     public boolean isStopping() {
         return stopping;
+    }
+
+    /** Returns whether it is stopped whatever work it has left. */
+    public boolean isHalted() {
+        return halted;
     }
 
     public boolean isKept() {

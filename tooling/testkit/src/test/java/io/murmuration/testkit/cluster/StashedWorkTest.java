@@ -310,6 +310,20 @@ class StashedWorkTest {
         assertThat(handled).containsOnlyOnce("pay", "throw");
     }
 
+    @Test
+    void norBecauseAnEarlierOneHasThrown() {
+        behavior =
+                entity -> loading(entity, Behaviors.supervise(ready(entity)).onFailure(SupervisorStrategy.restart()));
+        tell("throw");
+        cluster.await(ann().send("pay"));
+        cluster.time().advance(SECOND);
+
+        tell("open");
+        settle();
+
+        assertThat(handled).containsExactly("throw", "pay");
+    }
+
     /** The same holds for a timer, which virtual time never lets fall due beside other work. */
     @Test
     void aMessageThatHasWaitedForABackoffWithdrawsANoticeThatCameAfterIt() {

@@ -386,6 +386,50 @@ class StopSignalTest {
         assertThat(log).containsExactly("item 1", "item 2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"backoff", "write", "effect"})
+    void aGuardedChildBeginsNothingFromAStashOfAkkaAfterTheEndOfItsSession(String stash) {
+        Behavior<Integer> child = Behaviors.setup(context -> {
+            IntConsumer work = item -> {
+                log.add("item " + item);
+                if (item == 2) {
+                    Guards.leadership(context).invalidate();
+                }
+            };
+            Duration pause = Duration.ofMillis(100);
+            return switch (stash) {
+                case "effect" -> new Patient(false, work::accept);
+                case "write" ->
+                    new Eager(
+                            "it",
+                            item -> {
+                                work.accept(item);
+                                return item == 0;
+                            },
+                            _ -> {});
+                default ->
+                    Behaviors.supervise(Behaviors.<Integer>receiveMessage(item -> {
+                                if (item == 0) {
+                                    throw new IllegalStateException("as the test wants");
+                                }
+                                work.accept(item);
+                                return Behaviors.same();
+                            }))
+                            .onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0));
+            };
+        });
+        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> guarded = context.spawnAnonymous(Coordination.guardChild(child));
+            (stash.equals("effect") ? List.of(1, 2, 3, 4, 0) : List.of(0, 1, 2, 3, 4)).forEach(guarded::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).endsWith("item 1", "item 2");
+    }
+
     @Test
     void anAskThatFollowsAWriteIsAnsweredThoughTheStopCameDuringTheWrite() {
         Entities<Step> relays = everywhere(this::relays);
@@ -645,6 +689,38 @@ class StopSignalTest {
         cluster.time().advance(Duration.ofSeconds(5));
 
         assertThat(log).containsExactly("starts, valid: true");
+    }
+
+    @Test
+    void theDeadlineOfAStopEndsTheMessagesThatHaveWaitedForABackoff() {
+        Semaphore database = new Semaphore(0);
+        Duration second = Duration.ofSeconds(1);
+        Entities<String> accounts = everywhere(_ -> EntityType.<String>of(
+                        "account",
+                        String.class,
+                        1,
+                        entity -> Behaviors.supervise(Behaviors.<String>receive((context, message) -> {
+                                    if (message.equals("throw")) {
+                                        List.of("first", "second").forEach(context.getSelf()::tell);
+                                        throw new IllegalStateException("as the test wants");
+                                    }
+                                    entity.passivate();
+                                    log.add(message);
+                                    database.acquire();
+                                    return Behaviors.same();
+                                }))
+                                .onFailure(SupervisorStrategy.restartWithBackoff(second, second, 0)))
+                .withStopMessage("bye", second)
+                .withDispatcher(DispatcherSelector.blocking()));
+        accounts.entity("ann").tell("throw");
+        cluster.await("the first message", () -> log.size() == 1);
+        cluster.time().advance(second.multipliedBy(3));
+
+        database.release(10);
+
+        accounts.entity("ann").tell("next life");
+        cluster.await("the next life", () -> log.contains("next life"));
+        assertThat(log).startsWith("first", "next life");
     }
 
     @Test

@@ -15,12 +15,11 @@ import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
 import java.lang.reflect.Field;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -49,18 +48,15 @@ final class AkkaStash {
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
-    /** The fields that lead from a persistent actor that handles commands to its own stash. */
-    private static final ClassValue<List<Field>> WAY_TO_STASH = new ClassValue<>() {
+    /** The fields that lead from the interceptor of a persistent actor to its stashes. */
+    private record Way(Field state, Field ofEffects, Field ofWrites) {}
+
+    private static final ClassValue<Way> WAYS = new ClassValue<>() {
         @Override
-        protected List<Field> computeValue(Class<?> handlingCommands) {
-            List<Field> way = new ArrayList<>();
-            Class<?> owner = handlingCommands;
-            for (String name : List.of("$outer", "setup", "stashState", "_userStashBuffer")) {
-                Field field = field(owner, name);
-                way.add(field);
-                owner = field.getType();
-            }
-            return way;
+        protected Way computeValue(Class<?> interceptor) {
+            Field state = field(interceptor, "stashState$1");
+            return new Way(
+                    state, field(state.getType(), "_userStashBuffer"), field(state.getType(), "_internalStashBuffer"));
         }
     };
 
@@ -74,39 +70,43 @@ final class AkkaStash {
     }
 
     /**
-     * Guards the stash that a persistent actor fills by its effects. Akka empties it within one
-     * message, and offers no place for a check between two commands.
+     * Guards the stashes that Akka keeps for an actor: those of its persistence, and that of a
+     * backoff. Akka empties each within one message, and offers no place for a check between two.
+     *
+     * @param isHeld whether messages wait before a guard, and so reach only the stash of effects
      */
-    static void guardOwnStash(ActorContext<?> actor, Leadership leadership) {
-        ownStash(
-                actor.currentBehavior(),
-                stash -> stash instanceof StashBufferImpl<?> plain
-                        ? UnstashGuard.ofPersistent(plain, leadership, actor.self())
-                        : stash);
-    }
-
-    /** Returns that stash; null unless this is a persistent actor that handles commands. */
-    static @Nullable StashBuffer<?> ownStash(Behavior<?> behavior) {
-        return ownStash(behavior, stash -> stash);
-    }
-
-    private static @Nullable StashBuffer<?> ownStash(Behavior<?> behavior, UnaryOperator<Object> replace) {
-        if (!isPersistent(behavior) || !state(behavior).endsWith(HANDLING)) {
-            return null;
-        }
-        Object owner = innermost(behavior);
-        List<Field> way = WAY_TO_STASH.get(owner.getClass());
-        Field stash = way.get(way.size() - 1);
-        try {
-            for (Field step : way.subList(0, way.size() - 1)) {
-                owner = step.get(owner);
+    static void guardStashes(ActorContext<?> actor, Leadership leadership, boolean isHeld) {
+        for (Behavior<?> each = actor.currentBehavior();
+                each instanceof InterceptorImpl<?, ?> outer;
+                each = outer.nestedBehavior()) {
+            Object interceptor = outer.interceptor();
+            if (isOfPersistence(interceptor)) {
+                Way way = WAYS.get(interceptor.getClass());
+                Object state = Objects.requireNonNull(read(way.state(), interceptor));
+                for (Field field : isHeld ? List.of(way.ofEffects()) : List.of(way.ofEffects(), way.ofWrites())) {
+                    if (read(field, state) instanceof StashBufferImpl<?> plain) {
+                        write(field, state, UnstashGuard.around(plain, leadership, actor.self()));
+                    }
+                }
+            } else if (!isHeld
+                    && restartOf(interceptor) instanceof Tuple2<?, ?> restart
+                    && restart._1() instanceof StashBufferImpl<?> plain) {
+                Object guarded = UnstashGuard.around(plain, leadership, actor.self());
+                write(RESTARTING, interceptor, new Tuple2<>(guarded, restart._2()));
             }
-            Object own = replace.apply(stash.get(owner));
-            stash.set(owner, own);
-            return (StashBuffer<?>) own;
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the stash that a persistent actor fills by its effects; null for another actor. */
+    static @Nullable StashBuffer<?> ownStash(Behavior<?> behavior) {
+        if (!(behavior instanceof InterceptorImpl<?, ?> outer)) {
+            return null;
+        } else if (!isOfPersistence(outer.interceptor())) {
+            return ownStash(outer.nestedBehavior());
+        }
+        Way way = WAYS.get(outer.interceptor().getClass());
+        Object state = Objects.requireNonNull(read(way.state(), outer.interceptor()));
+        return state(behavior).endsWith(HANDLING) ? (StashBuffer<?>) read(way.ofEffects(), state) : null;
     }
 
     static boolean wouldTake(Behavior<?> behavior) {
@@ -178,6 +178,14 @@ final class AkkaStash {
         }
     }
 
+    private static void write(Field field, Object owner, Object value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** Gives a signal to the behavior behind the guard of an actor. */
     static Behavior<Object> signal(TypedActorContext<Object> actor, Signal signal) {
         Behavior<?> inside = ((InterceptorImpl<?, ?>) actor.asScala().currentBehavior()).nestedBehavior();
@@ -193,11 +201,7 @@ final class AkkaStash {
         boolean hasGuard = Behavior.existsInStack(
                 next, each -> each instanceof InterceptorImpl<?, ?> outer && guard.equals(outer.interceptor()));
         Behavior<Object> whole = hasGuard ? next : behind(guard, actor.asScala().currentBehavior(), next);
-        try {
-            BEHAVIOR.set(cellOf(actor).actor(), whole);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        write(BEHAVIOR, cellOf(actor).actor(), whole);
         return whole;
     }
 
@@ -228,8 +232,7 @@ final class AkkaStash {
     }
 
     private static boolean isOfPersistence(Object interceptor) {
-        return !(interceptor instanceof EntityGuard)
-                && interceptor.getClass().getName().contains(".persistence.typed.");
+        return !(interceptor instanceof EntityGuard) && isOwn(interceptor);
     }
 
     static boolean isInBackoff(Behavior<?> behavior) {

@@ -425,7 +425,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             return first;
         }
         Behavior<Object> next = first;
-        while (holds() && Behavior.isAlive(next)) {
+        while (holds() && Behavior.isAlive(next) && !entity.isHalted()) {
             Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
             if (AkkaStash.isInBackoff(now) && held != null && held.contains(StopSignal.STOP)) {
                 // Its messages have waited in the region, and go to the next life.
@@ -446,7 +446,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Only the region sends deliveries, and STOP is a marker.
     private Behavior<Object> receive(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        AkkaStash.guardOwnStash(context.asScala(), run.leadership);
+        AkkaStash.guardStashes(context.asScala(), run.leadership, true);
         if (message instanceof Delivery<?> delivery) {
             return handle(context, (Delivery<EntityMessage>) delivery, target);
         } else if (message == StopSignal.STOP) {

@@ -50,6 +50,8 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         if (run.leadership.isValid()) {
             busy.enter();
             return run(context, () -> target.apply(context, message));
+        } else if (AkkaStash.isOwn(message)) {
+            return expired();
         }
         if (!hasDropped) {
             hasDropped = true;
@@ -91,7 +93,10 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
         run.begin(run);
         try {
-            return code.get();
+            AkkaStash.guardStashes(context.asScala(), run.leadership, false);
+            Behavior<Object> next = code.get();
+            // The guard of a stash may have stopped it.
+            return Behavior.isAlive(next) || run.leadership.isValid() ? next : expired();
         } catch (Exception e) {
             // Scala throws undeclared checked exceptions.
             Throwable printable = ListenerCalls.printable(e);

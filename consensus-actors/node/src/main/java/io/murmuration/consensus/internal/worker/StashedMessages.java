@@ -302,6 +302,8 @@ final class StashedMessages {
             // The next element may replace the supervisor, with its count.
             if (AkkaStash.hasRestarted(marks, before)) {
                 restarted();
+                // The elements that follow have no part in this restart.
+                restarts.putAll(AkkaStash.restartsOf(before));
             }
             interrupted.forEach(Waiting::resume);
         };

@@ -102,6 +102,9 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
             deferred--;
             return pass(context, due.element, () -> Behavior.interpretMessage(current, context, due.element));
         }
+        if (LeadershipInterceptor.beginsWork(signal) && !leadership.isValid()) {
+            return drop(context.asJava().getSelf(), stash, stash.size());
+        }
         isReplaced |= signal instanceof PreRestart;
         return note(Behavior.start(target.apply(context, signal), context));
     }
@@ -132,18 +135,18 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         return drop(context.asJava().getSelf(), stash, stash.size() + 1);
     }
 
-    /** Returns a stash that does the same for a persistent actor, which unstashes one by one. */
-    static Object ofPersistent(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
+    /** Returns a stash that does the same when Akka empties it, for persistence or a backoff. */
+    static Object around(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
         Class<?> type = akka.actor.typed.scaladsl.StashBuffer.class;
         return Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, new OfPersistent(stash, leadership, actor));
+                type.getClassLoader(), new Class<?>[] {type}, new OfAkka(stash, leadership, actor));
     }
 
     /**
-     * Akka unstashes the next command as the last step of one that writes nothing. A few hundred of
-     * those would overflow the stack, which ends the process, so this makes a loop of them.
+     * Persistence unstashes the next command as the last step of one that writes nothing. A few
+     * hundred of those would overflow the stack, which ends the process, so this makes a loop.
      */
-    private static final class OfPersistent implements InvocationHandler {
+    private static final class OfAkka implements InvocationHandler {
 
         private final StashBuffer<?> stash;
         private final Leadership leadership;
@@ -151,18 +154,22 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         private boolean isUnstashing;
         private boolean goesOn;
 
-        OfPersistent(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
+        OfAkka(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
             this.stash = stash;
             this.leadership = leadership;
             this.actor = actor;
         }
 
         @Override
+        @SuppressWarnings("unchecked") // Akka's own stashes take any object.
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             try {
-                return method.getName().equals("unstash")
-                        ? unstash(method, arguments)
-                        : method.invoke(stash, arguments);
+                return switch (method.getName()) {
+                    case "unstash" -> unstash(method, arguments);
+                    case "unstashAll" ->
+                        unstashAll((StashBuffer<Object>) stash, (Behavior<Object>) arguments[0], leadership);
+                    default -> method.invoke(stash, arguments);
+                };
             } catch (InvocationTargetException e) {
                 if (method.getName().equals("stash")) {
                     EntityGuard.overflows(e.getTargetException());
