@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -192,30 +193,45 @@ public final class TransientBackups {
             return false;
         }
         boolean isSource = names.isImported(backup.name()) && backup.isTakenAt(record.sourceMillis());
-        return !isSource && isOf(record::isGivenUp, backup);
+        return !isSource && !isOf(other -> !record.isGivenUp(other), backup);
     }
 
-    /** A backup that cannot be read may be of any cluster. */
     private boolean isOf(LongPredicate clusters, Entry backup) {
         try {
             return clusters.test(headOf(backup.name()).clusterId());
         } catch (IOException e) {
             LOG.warn("a backup that the record does not name is left out: reason={}", e.getMessage());
-            return true;
+            return false;
         }
     }
 
-    /** The last in this order never makes room. A restored backup stands in for the newest. */
+    /** The last in this order never makes room. A restored backup follows what it has replaced. */
     private Comparator<Entry> orderToKeep(Set<String> there) {
-        long source = sourceMillis; // It must not change within a sort.
-        return Comparator.comparing((Entry each) -> each.isTakenAt(source)).thenComparing(order(there));
+        long source = sourceMillis;
+        LongPredicate isLater = isReplaced.negate();
+        Map<Entry, Integer> ranks = new HashMap<>();
+        for (Entry each : source == 0 ? List.<Entry>of() : written(there)) {
+            ranks.put(each, each.isTakenAt(source) ? 1 : isOf(isLater, each) ? 2 : 0);
+        }
+        return Comparator.comparing((Entry each) -> ranks.getOrDefault(each, 0)).thenComparing(order(there));
     }
 
-    /** Returns the backup from which the next one takes the groups that it misses. */
-    private Optional<Entry> previous(List<Entry> older, Set<String> there) {
+    /**
+     * Returns the backup from which the next one takes the groups that it misses. It is of its own
+     * cluster, or that from which this has begun: any other may have what a person has given up.
+     */
+    private Optional<String> previous(Backup next, List<Entry> older, Set<String> there) {
+        Optional<String> recorded = Optional.ofNullable(named).map(Saved::file);
+        long own = next.head().clusterId();
         return older.stream()
-                .filter(each -> sourceMillis == 0 || each.isTakenAt(sourceMillis) || !isOf(isReplaced, each))
-                .max(order(there));
+                .sorted(order(there).reversed())
+                .filter(each -> (recorded.isEmpty() && sourceMillis == 0)
+                        || recorded.equals(Optional.of(each.name()))
+                        || each.isTakenAt(sourceMillis)
+                        || isOf(other -> ClusterIdLineage.areRelated(own, other), each))
+                .map(Entry::name)
+                .findFirst()
+                .or(() -> recorded.filter(there::contains));
     }
 
     private static Best describe(String name, LatestBackup backup, boolean isFinal) throws IOException {
@@ -492,6 +508,17 @@ public final class TransientBackups {
         });
     }
 
+    /** Does the same for the cluster of a recorded backup. An import stands alone. */
+    public Optional<LatestBackup> latest(Saved recorded) throws IOException {
+        String name = recorded.file();
+        if (!names.isImported(name)) {
+            return latest(recorded.cluster());
+        }
+        return list().contains(name)
+                ? LatestBackup.of(recorded.cluster(), locate(name), () -> open(name))
+                : Optional.empty();
+    }
+
     /** See {@link BackupPlace#find}. A backup that cannot be read keeps no other from being. */
     public List<FormerGroups.Copy> find(List<BackupPlace.Wanted> logs, @Nullable Path folder) throws IOException {
         Set<String> there = watched.await(this::list);
@@ -559,8 +586,8 @@ public final class TransientBackups {
                 }
             });
         }
-        Backup whole = previous(older, there)
-                .map(last -> Rotation.inheriting(backup, () -> stream(last.name()), inherited))
+        Backup whole = (missing.isEmpty() ? Optional.<String>empty() : previous(backup, older, there))
+                .map(last -> Rotation.inheriting(backup, () -> stream(last), inherited))
                 .orElse(backup);
         List<Entry> spared = backup.head().current() ? List.of() : lastOfOthers(older, name, backup);
         // The newest stays in the list, as it never makes room.

@@ -5,6 +5,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Rollbacks;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
@@ -221,7 +222,9 @@ final class ArbiterClient implements ArbiterCalls {
         if (record != null && !known.isUnrecorded()) {
             backups.recordNames(record.backup());
         }
-        backups.restoredFrom(known.sourceMillis(), record == null ? _ -> true : record::isGivenUp);
+        GenerationNote note = known.note();
+        boolean isRestoring = note != null && note.sourceMillis() != 0;
+        backups.restoredFrom(known.sourceMillis(), isRestoring || record == null ? _ -> true : record::isGivenUp);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
         Saved backup = record == null ? null : record.backup();
         ArbiterWatch.Status status = new ArbiterWatch.Status(

@@ -709,7 +709,7 @@ final class TransientStorage {
             // A young cluster has only the backup of an earlier one.
             return (found.isPresent() || named == null
                             ? found
-                            : toContinueFrom().latest(named.cluster()))
+                            : toContinueFrom().latest(named))
                     .orElse(null);
         } catch (IOException e) {
             readErrors.throwIfRecent(e);

@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
@@ -116,6 +117,41 @@ class GroupBackupsTest {
         LatestBackup latest = backups.latest(CLUSTER).orElseThrow();
         assertThat(latest.end().index()).isEqualTo(9);
         assertThat(endOfGroup(latest).index()).isEqualTo(6);
+    }
+
+    private static Backup ofCluster(long cluster, Backup state) {
+        Backup.Head head = state.head();
+        return new Backup(
+                new Backup.Head(cluster, head.node(), head.taken(), true, head.missing()),
+                Stream.of("store", "counter").map(state::group).toList());
+    }
+
+    @Test
+    void aVoterThatLagsInheritsFromTheRecordedBackupAndNotFromAReplacedOne() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
+        backups.save(ofCluster(CLUSTER + (1L << 40), backup(2, 9)), bytes -> {});
+        backups.recordNames(backups.save(backup(8, 3), bytes -> {}).saved());
+
+        Path last = folder.resolve(
+                backups.save(backup(7, 0, "counter"), bytes -> {}).saved().file());
+
+        LatestBackup written =
+                LatestBackup.of(CLUSTER, "", () -> Files.newInputStream(last)).orElseThrow();
+        assertThat(endOfGroup(written).index()).isEqualTo(4);
+    }
+
+    @Test
+    void aRecordedImportGivesItsOwnGroupsAndNotTheLaterOnesOfItsCluster() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
+        String name = "murmuration-shop.import.backup";
+        Files.move(
+                folder.resolve(backups.save(backup(2, 3), bytes -> {}).saved().file()), folder.resolve(name));
+        backups.save(backup(5, 9), bytes -> {});
+
+        LatestBackup found =
+                backups.latest(new ClusterRecord.Saved(name, CLUSTER, 2, 2)).orElseThrow();
+
+        assertThat(endOfGroup(found).index()).isEqualTo(4);
     }
 
     @Test

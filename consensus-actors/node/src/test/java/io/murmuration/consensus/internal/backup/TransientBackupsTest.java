@@ -324,6 +324,10 @@ class TransientBackupsTest {
         Path own = save(full, backup(4, 4));
 
         assertThat(files()).containsExactly(name(source), name(own));
+
+        full.restoredFrom(NOON.plusSeconds(1).toEpochMilli(), cluster -> cluster < 4);
+        full.failed(new IOException("No space left on device"));
+        assertThat(files()).containsExactly(name(own));
     }
 
     @Test
