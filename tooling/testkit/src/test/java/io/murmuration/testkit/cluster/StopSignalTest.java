@@ -398,7 +398,7 @@ class StopSignalTest {
             };
             Duration pause = Duration.ofMillis(100);
             return switch (stash) {
-                case "effect" -> new Patient(false, work::accept);
+                case "effect" -> new Patient(false, work);
                 case "write" ->
                     new Eager(
                             "it",
