@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.internal.PoisonPill;
 import akka.actor.typed.javadsl.Behaviors;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -389,6 +391,7 @@ class StopSignalTest {
     @ParameterizedTest
     @ValueSource(strings = {"backoff", "write", "effect"})
     void aGuardedChildBeginsNothingFromAStashOfAkkaAfterTheEndOfItsSession(String stash) {
+        AtomicInteger stops = new AtomicInteger();
         Behavior<Integer> child = Behaviors.setup(context -> {
             IntConsumer work = item -> {
                 log.add("item " + item);
@@ -408,13 +411,19 @@ class StopSignalTest {
                             },
                             _ -> {});
                 default ->
-                    Behaviors.supervise(Behaviors.<Integer>receiveMessage(item -> {
-                                if (item == 0) {
-                                    throw new IllegalStateException("as the test wants");
-                                }
-                                work.accept(item);
-                                return Behaviors.same();
-                            }))
+                    Behaviors.supervise(Behaviors.receive(Integer.class)
+                                    .onMessageEquals(0, () -> {
+                                        throw new IllegalStateException("as the test wants");
+                                    })
+                                    .onAnyMessage(item -> {
+                                        work.accept(item);
+                                        return Behaviors.same();
+                                    })
+                                    .onSignal(PostStop.class, _ -> {
+                                        stops.incrementAndGet();
+                                        return Behaviors.same();
+                                    })
+                                    .build())
                             .onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0));
             };
         });
@@ -428,6 +437,7 @@ class StopSignalTest {
         cluster.time().advance(Duration.ofSeconds(3));
 
         assertThat(log).endsWith("item 1", "item 2");
+        assertThat(stops).hasValue(stash.equals("backoff") ? 1 : 0);
     }
 
     @Test

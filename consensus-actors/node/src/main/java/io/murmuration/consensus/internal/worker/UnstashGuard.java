@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
@@ -67,15 +68,22 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     /** Whether a supervisor around it has restarted the actor. */
     private boolean isReplaced;
 
-    private UnstashGuard(Leadership leadership, StashBuffer<?> stash) {
+    /** Whether the stash is that of a backoff, whose supervisor has no behavior meanwhile. */
+    private final boolean isOfBackoff;
+
+    private UnstashGuard(Leadership leadership, StashBuffer<?> stash, boolean isOfBackoff) {
         super(Object.class);
+        this.isOfBackoff = isOfBackoff;
         this.leadership = leadership;
         this.stash = stash;
     }
 
     public static <M> Behavior<M> unstashAll(StashBuffer<M> stash, Behavior<M> behavior, Leadership leadership) {
+        return unstashAll(stash, behavior, new UnstashGuard(leadership, stash, false));
+    }
+
+    private static <M> Behavior<M> unstashAll(StashBuffer<M> stash, Behavior<M> behavior, UnstashGuard guard) {
         Behavior<Object> any = behavior.unsafeCast();
-        UnstashGuard guard = new UnstashGuard(leadership, stash);
         try {
             return stash.unstashAll(Behaviors.intercept(() -> guard, any).narrow());
         } catch (Throwable e) {
@@ -103,7 +111,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
             return pass(context, due.element, () -> Behavior.interpretMessage(current, context, due.element));
         }
         if (LeadershipInterceptor.beginsWork(signal) && !leadership.isValid()) {
-            return drop(context.asJava().getSelf(), stash, stash.size());
+            return stop(context, stash.size());
         }
         isReplaced |= signal instanceof PreRestart;
         return note(Behavior.start(target.apply(context, signal), context));
@@ -132,7 +140,15 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
             took.accept(next);
             return note(next);
         }
-        return drop(context.asJava().getSelf(), stash, stash.size() + 1);
+        return stop(context, stash.size() + 1);
+    }
+
+    private Behavior<Object> stop(TypedActorContext<Object> context, int dropped) {
+        if (isOfBackoff && isUnstashing) {
+            // Akka would give this only to the behavior from before the unstashing.
+            Behavior.interpretSignal(current, context, PostStop.instance());
+        }
+        return drop(context.asJava().getSelf(), stash, dropped);
     }
 
     /** Returns a stash that does the same when Akka empties it, for persistence or a backoff. */
@@ -167,7 +183,10 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
                 return switch (method.getName()) {
                     case "unstash" -> unstash(method, arguments);
                     case "unstashAll" ->
-                        unstashAll((StashBuffer<Object>) stash, (Behavior<Object>) arguments[0], leadership);
+                        unstashAll(
+                                (StashBuffer<Object>) stash,
+                                (Behavior<Object>) arguments[0],
+                                new UnstashGuard(leadership, stash, true));
                     default -> method.invoke(stash, arguments);
                 };
             } catch (InvocationTargetException e) {
