@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -234,6 +235,18 @@ public final class TransientBackups {
                 .or(() -> recorded.filter(there::contains));
     }
 
+    /** A cluster without a backup has also begun with the groups beside the recorded one. */
+    private void offerOrigin(Backup.Head next, Set<String> there, FormerGroups groups) {
+        Saved origin = named;
+        if (origin != null && origin.cluster() != next.clusterId() && there.contains(origin.file())) {
+            try {
+                offerSiblings(origin.file(), headOf(origin.file()), next.missing()::contains, there, groups);
+            } catch (IOException e) {
+                LOG.warn("an earlier backup is left out: file={} reason={}", origin.file(), FileErrors.text(e));
+            }
+        }
+    }
+
     private static Best describe(String name, LatestBackup backup, boolean isFinal) throws IOException {
         Backup.Head head = backup.summary().head();
         Saved saved = new Saved(
@@ -409,17 +422,15 @@ public final class TransientBackups {
     public void offerSiblings(String name, boolean onlyMissing, FormerGroups groups) throws IOException {
         Backup.Head head = headOf(name);
         if (!onlyMissing || !head.missing().isEmpty()) {
-            offerSiblings(name, head, onlyMissing, list(), groups);
+            offerSiblings(name, head, group -> !onlyMissing || head.missing().contains(group), list(), groups);
         }
     }
 
     private void offerSiblings(
-            String name, Backup.Head head, boolean onlyMissing, Set<String> there, FormerGroups groups) {
+            String name, Backup.Head head, Predicate<String> isWanted, Set<String> there, FormerGroups groups) {
         forEachSibling(name, head, there, (other, found) -> {
             if (!head.missing().isEmpty() || !head.current() || !found.current()) {
-                groups.offer(
-                        () -> stream(other.name()),
-                        group -> !onlyMissing || head.missing().contains(group));
+                groups.offer(() -> stream(other.name()), isWanted);
             }
         });
     }
@@ -504,7 +515,7 @@ public final class TransientBackups {
         return LatestBackup.of(cluster, locate(name), () -> open(name)).map(newest -> {
             Map.Entry<String, LatestBackup> best = mostAdvanced(name, newest, there);
             Backup.Head head = best.getValue().summary().head();
-            return best.getValue().with(groups -> offerSiblings(best.getKey(), head, false, there, groups));
+            return best.getValue().with(groups -> offerSiblings(best.getKey(), head, _ -> true, there, groups));
         });
     }
 
@@ -585,6 +596,7 @@ public final class TransientBackups {
                     inherited.offer(() -> stream(other.name()), missing::contains);
                 }
             });
+            offerOrigin(backup.head(), there, inherited);
         }
         Backup whole = (missing.isEmpty() ? Optional.<String>empty() : previous(backup, older, there))
                 .map(last -> Rotation.inheriting(backup, () -> stream(last), inherited))

@@ -141,6 +141,22 @@ class GroupBackupsTest {
     }
 
     @Test
+    void theFirstBackupOfAClusterInheritsWhatItsClaimHasTakenBesideTheRecordedOne() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
+        backups.recordNames(backups.save(backup(5, 1, "counter"), bytes -> {}).saved());
+        backups.save(backup(4, 3), bytes -> {});
+        long next = CLUSTER + (1L << 40);
+
+        Path first = folder.resolve(backups.save(ofCluster(next, backup(9, 0, "counter")), bytes -> {})
+                .saved()
+                .file());
+
+        LatestBackup written =
+                LatestBackup.of(next, "", () -> Files.newInputStream(first)).orElseThrow();
+        assertThat(endOfGroup(written).index()).isEqualTo(4);
+    }
+
+    @Test
     void aRecordedImportGivesItsOwnGroupsAndNotTheLaterOnesOfItsCluster() throws IOException {
         TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
         String name = "murmuration-shop.import.backup";
