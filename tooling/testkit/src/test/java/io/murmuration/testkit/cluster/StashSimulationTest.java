@@ -228,7 +228,8 @@ class StashSimulationTest {
                 assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
                 int causes = each.timesSet + (each.work == Work.FAILS_ONCE || each.work == Work.THROWS_ONCE ? 1 : 0);
                 // A reminder may leave its stash just after its delivery has been given up.
-                int late = hasWaitedLong && each.way == Way.REMINDER ? 1 : 0;
+                // So may a message, which only that life of its entity then knows as handled.
+                int late = hasWaitedLong && (each.way == Way.REMINDER || hasThrown) ? 1 : 0;
                 // An exception fails the messages whose handlers it passes, and no earlier one.
                 if (!hasThrown || each.turn != Turn.OPENS) {
                     assertThat(each.runs).as("%sthe runs of %s", all, each).isLessThanOrEqualTo(causes + late);
