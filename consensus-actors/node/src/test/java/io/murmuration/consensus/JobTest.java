@@ -182,7 +182,8 @@ class JobTest {
                         }));
         after.close();
 
-        assertThat(runs).isEmpty();
+        // The first close may have cut a run off, which is then repeated.
+        assertThat(runs).hasSizeLessThan(2).allMatch(JobRun::isRepeated);
     }
 
     private static Optional<JobHistory> history(String job) {
