@@ -678,6 +678,22 @@ public final class TransientBackups {
         }
     }
 
+    /**
+     * Deletes a backup again if the arbiter has become that of another store while it was written.
+     * A successor of its cluster knows that cluster, or may have begun from this very backup.
+     *
+     * @param recorded the cluster in the record as last read; 0 for none
+     */
+    public void withdrawIfForeign(Saved written, long recorded) throws IOException {
+        long own = written.cluster();
+        ClusterRecord now = recorded == own ? record().orElse(null) : null;
+        Saved origin = now == null ? null : now.backup();
+        if (now != null && now.cluster() != own && !now.isOver(own) && (origin == null || origin.cluster() != own)) {
+            delete(written.file());
+            throw new IOException("the record in " + arbiter + " names another cluster now");
+        }
+    }
+
     /** Notes which backup belongs to this node's store, in case the record gets lost. */
     public void recordNames(@Nullable Saved backup) {
         named = backup;
@@ -716,9 +732,11 @@ public final class TransientBackups {
     }
 
     private long recorded(long ifMissing) throws IOException {
-        return arbiter.read(prefix() + "record")
-                .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())
-                .orElse(ifMissing);
+        return record().map(ClusterRecord::cluster).orElse(ifMissing);
+    }
+
+    private Optional<ClusterRecord> record() throws IOException {
+        return arbiter.read(prefix() + "record").map(stored -> ClusterRecord.decode(stored.bytes()));
     }
 
     /** A write to the arbiter has failed. If that is full, the next one finds more room. */

@@ -326,8 +326,10 @@ final class ArbiterClient implements ArbiterCalls {
             if (!whyNoBackup.isEmpty()) {
                 throw new IOException(whyNoBackup);
             }
-            backups.refuseIfForeign(backup, recorded());
+            long recorded = recorded();
+            backups.refuseIfForeign(backup, recorded);
             Written written = backups.save(backup, _ -> progress.incrementAndGet());
+            backups.withdrawIfForeign(written.saved(), recorded);
             boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
             missing = backup.head().missing();
             Written next = replaces && extra != null ? written.replacing(extra) : written;

@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
@@ -30,6 +31,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TransientBackupsTest {
 
@@ -341,6 +344,20 @@ class TransientBackupsTest {
         shop(9).failed(new IOException("No space left on device"));
 
         assertThat(files()).containsExactly(name(second));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cluster 8, true", "cluster 5;former 8, true", "cluster 5;backup any 8 1 1, true", "cluster 5, false"})
+    void aBackupIsWithdrawnIfARecordThatDoesNotKnowItsClusterHasAppearedMeanwhile(String lines, boolean stays)
+            throws IOException {
+        Written written = shop(9).save(backup(8, 1), bytes -> {});
+        String record = "murmuration-record 1\ngeneration 2\n" + lines.replace(';', '\n') + "\nend";
+        new FolderArbiter(folder).swap(shop(9).prefix() + "record", null, record.getBytes(StandardCharsets.UTF_8));
+
+        Throwable refusal = catchThrowable(() -> shop(9).withdrawIfForeign(written.saved(), 8));
+
+        assertThat(refusal == null).isEqualTo(stays);
+        assertThat(Files.exists(folder.resolve(written.saved().file()))).isEqualTo(stays);
     }
 
     @Test
