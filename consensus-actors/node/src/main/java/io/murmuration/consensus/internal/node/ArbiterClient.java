@@ -285,7 +285,7 @@ final class ArbiterClient implements ArbiterCalls {
 
         @Override
         public Optional<Instant> newest() throws IOException {
-            // What a restore has given up must not put the next backup off.
+            // Backups from before a restore do not count, so the next one is due at once.
             ClusterRecord record = lastRead;
             return record != null && record.sourceMillis() != 0 ? Optional.empty() : backups.newest();
         }

@@ -416,9 +416,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /**
-     * What the actor has handled may have ended its write or its backoff. The messages that have
-     * waited then follow at once, as from Akka's stash. A timer or a watch that they end can be
-     * withdrawn only while its message is still in the mailbox.
+     * Passes the waiting messages on once a write or a backoff has ended. They follow at once, as
+     * from Akka's stash, since they can cancel a timer or a watch only while its message is still
+     * in the mailbox.
      */
     private Behavior<Object> resume(TypedActorContext<Object> context, Behavior<Object> first) {
         if (resumes || thread != null) {
