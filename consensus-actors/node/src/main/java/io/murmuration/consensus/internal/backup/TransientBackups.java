@@ -358,7 +358,7 @@ public final class TransientBackups {
                 throw new IOException("another node has founded a cluster meanwhile");
             }
             throw new IOException("the backup " + locate(name) + " is newer than the record, which does not know its"
-                    + " cluster: delete the record to continue from that backup, or else move the backup away");
+                    + " cluster: move it away if it is of another store, or delete the record to continue from it");
         }
         return summary;
     }
@@ -576,12 +576,30 @@ public final class TransientBackups {
     }
 
     /**
+     * Stores a backup, unless the arbiter has become that of another store, as by a late mount.
+     *
+     * @param recorded the cluster in the record as last read; 0 for none
+     */
+    public Written save(Backup backup, long recorded, LongConsumer progress) throws IOException {
+        return save(backup, () -> refuseIfForeign(backup.head().clusterId(), recorded), progress);
+    }
+
+    /**
      * Stores a backup, and reads it back. If the arbiter is short of space, it keeps fewer.
      *
      * @param progress receives the numbers of bytes that it writes and reads
      */
     public Written save(Backup backup, LongConsumer progress) throws IOException {
+        return save(backup, () -> {}, progress);
+    }
+
+    private interface Check {
+        void run() throws IOException;
+    }
+
+    private Written save(Backup backup, Check place, LongConsumer progress) throws IOException {
         Set<String> there = list();
+        place.run();
         String name = names.of(backup);
         List<Entry> older = written(there);
         older.removeIf(
@@ -606,7 +624,7 @@ public final class TransientBackups {
         older.subList(0, Math.max(0, older.size() - 1)).removeAll(spared);
         makeRoom(older, false);
         try {
-            put(name, whole, older, progress);
+            put(name, whole, older, place, progress);
         } catch (IOException e) {
             if (isFull(e)) {
                 makeRoom(older, true);
@@ -662,34 +680,12 @@ public final class TransientBackups {
                 || String.valueOf(failure.getMessage()).contains("quota exceeded");
     }
 
-    /**
-     * Refuses a backup if the arbiter has become another since the record was read, as by a late
-     * mount. The next claim there would not know what to do with it.
-     *
-     * @param recorded the cluster in the record as last read; 0 for none
-     */
-    public void refuseIfForeign(Backup backup, long recorded) throws IOException {
-        long cluster = backup.head().clusterId();
+    /** The next claim would not know what to do with the backup of another store. */
+    private void refuseIfForeign(long cluster, long recorded) throws IOException {
         long now = recorded(0);
         if (now == 0 && areOfOthers(cluster)) {
             throw new IOException(arbiter + " has no record, and the backups of another store");
         } else if (now != 0 && now != cluster && now != recorded) {
-            throw new IOException("the record in " + arbiter + " names another cluster now");
-        }
-    }
-
-    /**
-     * Deletes a backup again if the arbiter has become that of another store while it was written.
-     * A successor of its cluster knows that cluster, or may have begun from this very backup.
-     *
-     * @param recorded the cluster in the record as last read; 0 for none
-     */
-    public void withdrawIfForeign(Saved written, long recorded) throws IOException {
-        long own = written.cluster();
-        ClusterRecord now = recorded == own ? record().orElse(null) : null;
-        Saved origin = now == null ? null : now.backup();
-        if (now != null && now.cluster() != own && !now.isOver(own) && (origin == null || origin.cluster() != own)) {
-            delete(written.file());
             throw new IOException("the record in " + arbiter + " names another cluster now");
         }
     }
@@ -732,11 +728,9 @@ public final class TransientBackups {
     }
 
     private long recorded(long ifMissing) throws IOException {
-        return record().map(ClusterRecord::cluster).orElse(ifMissing);
-    }
-
-    private Optional<ClusterRecord> record() throws IOException {
-        return arbiter.read(prefix() + "record").map(stored -> ClusterRecord.decode(stored.bytes()));
+        return arbiter.read(prefix() + "record")
+                .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())
+                .orElse(ifMissing);
     }
 
     /** A write to the arbiter has failed. If that is full, the next one finds more room. */
@@ -817,11 +811,17 @@ public final class TransientBackups {
         return true;
     }
 
-    private void put(String name, Backup backup, List<Entry> older, LongConsumer progress) throws IOException {
+    private void put(String name, Backup backup, List<Entry> older, Check place, LongConsumer progress)
+            throws IOException {
         List<Backup.Summary> written = new ArrayList<>();
         arbiter.put(name, new Arbiter.Content() {
             @Override
             public void writeTo(OutputStream file) throws IOException {
+                if (arbiter instanceof FolderArbiter) {
+                    // The unfinished file exists by now. A later mount hides it from its rename, so
+                    // the backup can appear only in the folder that this check sees.
+                    place.run();
+                }
                 OutputStream out = new BufferedOutputStream(BackupFolder.reporting(file, progress), BUFFER_BYTES);
                 written.add(0, backup.writeTo(out));
                 out.flush();

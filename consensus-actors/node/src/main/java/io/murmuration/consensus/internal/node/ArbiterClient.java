@@ -326,10 +326,7 @@ final class ArbiterClient implements ArbiterCalls {
             if (!whyNoBackup.isEmpty()) {
                 throw new IOException(whyNoBackup);
             }
-            long recorded = recorded();
-            backups.refuseIfForeign(backup, recorded);
-            Written written = backups.save(backup, _ -> progress.incrementAndGet());
-            backups.withdrawIfForeign(written.saved(), recorded);
+            Written written = backups.save(backup, recorded(), _ -> progress.incrementAndGet());
             boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
             missing = backup.head().missing();
             Written next = replaces && extra != null ? written.replacing(extra) : written;

@@ -879,8 +879,7 @@ final class TransientStorage {
     private static Written save(
             TransientBackups all, Backup last, boolean isFinal, long recorded, LongConsumer progress)
             throws IOException {
-        all.refuseIfForeign(last, recorded);
-        Written written = all.save(last, progress);
+        Written written = all.save(last, recorded, progress);
         if (!isFinal) {
             LOG.info(
                     "backup written: file={} revision={}",

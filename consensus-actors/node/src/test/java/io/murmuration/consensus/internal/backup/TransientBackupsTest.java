@@ -3,7 +3,6 @@ package io.murmuration.consensus.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
@@ -27,12 +26,13 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransientBackupsTest {
 
@@ -346,29 +346,49 @@ class TransientBackupsTest {
         assertThat(files()).containsExactly(name(second));
     }
 
-    @ParameterizedTest
-    @CsvSource({"cluster 8, true", "cluster 5;former 8, true", "cluster 5;backup any 8 1 1, true", "cluster 5, false"})
-    void aBackupIsWithdrawnIfARecordThatDoesNotKnowItsClusterHasAppearedMeanwhile(String lines, boolean stays)
-            throws IOException {
-        Written written = shop(9).save(backup(8, 1), bytes -> {});
-        String record = "murmuration-record 1\ngeneration 2\n" + lines.replace(';', '\n') + "\nend";
-        new FolderArbiter(folder).swap(shop(9).prefix() + "record", null, record.getBytes(StandardCharsets.UTF_8));
-
-        Throwable refusal = catchThrowable(() -> shop(9).withdrawIfForeign(written.saved(), 8));
-
-        assertThat(refusal == null).isEqualTo(stays);
-        assertThat(Files.exists(folder.resolve(written.saved().file()))).isEqualTo(stays);
-    }
-
     @Test
     void aBackupIsRefusedWhereTheRecordOfAnotherClusterHasAppeared() throws IOException {
         Path real = save(shop(9), backup(5, 0));
-        shop(9).refuseIfForeign(backup(8, 1), 8);
-        String record = "murmuration-record 1\ngeneration 1\ncluster 5\nend";
-        new FolderArbiter(folder).swap(shop(9).prefix() + "record", null, record.getBytes(StandardCharsets.UTF_8));
+        recordCluster5(folder);
 
-        assertThatIOException().isThrownBy(() -> shop(9).refuseIfForeign(backup(8, 1), 8));
-        assertThat(files()).contains(name(real));
+        assertThatIOException().isThrownBy(() -> shop(9).save(backup(8, 1), 8, bytes -> {}));
+        assertThat(files()).filteredOn(file -> file.endsWith(".backup")).containsExactly(name(real));
+    }
+
+    private void recordCluster5(Path in) throws IOException {
+        String record = "murmuration-record 1\ngeneration 1\ncluster 5\nend";
+        new FolderArbiter(in).swap(shop(9).prefix() + "record", null, record.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVolumeThatIsMountedDuringABackupDoesNotGetIt(boolean isWriting) throws IOException {
+        Path volume = folder.resolve("volume");
+        Path place = folder.resolve("mount-point");
+        recordCluster5(volume);
+        AtomicBoolean isMounted = new AtomicBoolean();
+        Runnable mount = () -> {
+            if (!isMounted.getAndSet(true)) {
+                assertThat(place.toFile().renameTo(folder.resolve("hidden").toFile()))
+                        .isTrue();
+                assertThat(volume.toFile().renameTo(place.toFile())).isTrue();
+            }
+        };
+        // The space is measured between the first look at the record and the write.
+        FolderArbiter arbiter = new FolderArbiter(place, _ -> {
+            if (!isWriting) {
+                mount.run();
+            }
+            return Long.MAX_VALUE / 4;
+        });
+        Backup empty = backup(8, 1, 1, () -> {
+            mount.run();
+            return null;
+        });
+
+        assertThatIOException().isThrownBy(() -> new TransientBackups(arbiter, "shop", 9).save(empty, 8, _ -> {}));
+        assertThat(isMounted).isTrue();
+        assertThat(arbiter.list("")).isEmpty();
     }
 
     @Test
@@ -381,7 +401,7 @@ class TransientBackupsTest {
 
         assertThat(backups.areOfOthers(real + 1)).isFalse();
         assertThatIOException()
-                .isThrownBy(() -> backups.refuseIfForeign(backup(other, 1), 0))
+                .isThrownBy(() -> backups.save(backup(other, 1), 0, bytes -> {}))
                 .withMessageContaining("the backups of another store");
         backups.recordNames(written.saved());
         assertThat(backups.areOfOthers(other)).isFalse();
