@@ -11,6 +11,7 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
@@ -18,6 +19,7 @@ import io.murmuration.consensus.Guards;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -137,6 +139,11 @@ class StashedWorkTest {
             return (_, command) -> {
                 if (command.startsWith("now ")) {
                     return Effect().none().thenRun(() -> handle(entity, command.substring(4)));
+                } else if (isOpen && command.equals("bad")) {
+                    handled.add(command);
+                    throw new IllegalArgumentException("as the test wants");
+                } else if (isOpen && command.startsWith("look ")) {
+                    return Effect().none().thenRun(() -> handled.add(command));
                 } else if (command.startsWith("read ")) {
                     return Effect().none().thenRun(() -> handled.add(command));
                 } else if (List.of("go", "open").contains(command)) {
@@ -407,6 +414,69 @@ class StashedWorkTest {
         settle();
 
         assertThat(handled).containsSequence(writes);
+    }
+
+    private static Behavior<String> resuming(Behavior<String> inner) {
+        return Behaviors.supervise(Behaviors.supervise(inner)
+                        .onFailure(IllegalArgumentException.class, SupervisorStrategy.resume()))
+                .onFailure(SupervisorStrategy.restart());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bad,look 1,write", "look 1,bad,look 2", "bad,bad,look 1", "write,look 1,bad"})
+    void aPersistentChildThatResumesGoesOnWithTheCommandsThatHaveWaitedForAWrite(String waiting) {
+        behavior = entity -> Behaviors.setup(context -> {
+            ActorRef<String> child = context.spawnAnonymous(Coordination.guardChild(resuming(new Child())));
+            return Behaviors.receiveMessage(commands -> {
+                Arrays.stream(commands.split(",")).forEach(child::tell);
+                return Behaviors.same();
+            });
+        });
+        tell("look 0", "write," + waiting);
+        assertThat(String.join(",", handled)).isEqualTo("look 0,write," + waiting);
+
+        tell("look 9");
+        assertThat(handled).endsWith("look 9");
+    }
+
+    private final class Child extends EventSourcedBehavior<String, Integer, Integer> {
+
+        Child() {
+            super(PersistenceId.ofUniqueId("child"));
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<String, Integer, Integer> commandHandler() {
+            return (_, command) -> {
+                handled.add(command);
+                if (command.equals("bad")) {
+                    throw new IllegalArgumentException("as the test wants");
+                }
+                return command.equals("write") ? Effect().persist(1) : Effect().none();
+            };
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return Integer::sum;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bad,look 1,a", "look 1,bad,look 2", "a,look 1,bad"})
+    void aPersistentEntityThatResumesGoesOnWithTheCommandsThatItHasStashed(String stashed) {
+        behavior = entity -> resuming(new Gate(entity, false));
+        tell(stashed.split(","));
+        tell("open");
+        assertThat(String.join(",", handled)).isEqualTo("open," + stashed);
+
+        tell("look 9");
+        assertThat(handled).endsWith("look 9");
     }
 
     @Test

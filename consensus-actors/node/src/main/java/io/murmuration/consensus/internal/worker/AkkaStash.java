@@ -6,9 +6,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Signal;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.AbstractSupervisor;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
+import akka.actor.typed.internal.ResumeSupervisor;
 import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.internal.adapter.ActorAdapter;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.scaladsl.ActorContext;
@@ -85,16 +88,40 @@ final class AkkaStash {
                 Object state = Objects.requireNonNull(read(way.state(), interceptor));
                 for (Field field : isHeld ? List.of(way.ofEffects()) : List.of(way.ofEffects(), way.ofWrites())) {
                     if (read(field, state) instanceof StashBufferImpl<?> plain) {
-                        write(field, state, UnstashGuard.around(plain, leadership, actor.self()));
+                        write(field, state, UnstashGuard.around(plain, leadership, actor));
                     }
                 }
             } else if (!isHeld
                     && restartOf(interceptor) instanceof Tuple2<?, ?> restart
                     && restart._1() instanceof StashBufferImpl<?> plain) {
-                Object guarded = UnstashGuard.around(plain, leadership, actor.self());
+                Object guarded = UnstashGuard.around(plain, leadership, actor);
                 write(RESTARTING, interceptor, new Tuple2<>(guarded, restart._2()));
             }
         }
+    }
+
+    /** Returns whether the supervisor for this failure resumes. That has then logged it. */
+    static boolean resumes(ActorContext<?> actor, UnstashException<?> failure) {
+        AbstractSupervisor<?, ?> nearest = null;
+        for (Behavior<?> each = actor.currentBehavior();
+                each instanceof InterceptorImpl<?, ?> outer;
+                each = outer.nestedBehavior()) {
+            if (outer.interceptor() instanceof AbstractSupervisor<?, ?> supervisor
+                    && supervisor.isInstanceOfTheThrowableClass(failure)) {
+                nearest = supervisor;
+            }
+        }
+        if (nearest instanceof ResumeSupervisor) {
+            nearest.log(actor, failure);
+            return true;
+        }
+        return false;
+    }
+
+    /** Does what a persistent actor in this state does at the end of a command. */
+    static Object unstashNext(Behavior<?> state) throws ReflectiveOperationException {
+        Object running = Objects.requireNonNull(read(field(state.getClass(), "$outer"), state));
+        return running.getClass().getMethod("tryUnstashOne", Behavior.class).invoke(running, state);
     }
 
     /** Returns the stash that a persistent actor fills by its effects; null for another actor. */

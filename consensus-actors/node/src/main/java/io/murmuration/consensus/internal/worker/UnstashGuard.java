@@ -10,6 +10,7 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
+import akka.actor.typed.scaladsl.ActorContext;
 import io.murmuration.consensus.Leadership;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -152,7 +153,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     }
 
     /** Returns a stash that does the same when Akka empties it, for persistence or a backoff. */
-    static Object around(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
+    static Object around(StashBuffer<?> stash, Leadership leadership, ActorContext<?> actor) {
         Class<?> type = akka.actor.typed.scaladsl.StashBuffer.class;
         return Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, new OfAkka(stash, leadership, actor));
@@ -166,11 +167,11 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
 
         private final StashBuffer<?> stash;
         private final Leadership leadership;
-        private final ActorRef<?> actor;
+        private final ActorContext<?> actor;
         private boolean isUnstashing;
         private boolean goesOn;
 
-        OfAkka(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
+        OfAkka(StashBuffer<?> stash, Leadership leadership, ActorContext<?> actor) {
             this.stash = stash;
             this.leadership = leadership;
             this.actor = actor;
@@ -207,16 +208,34 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
             try {
                 while (goesOn && stash.nonEmpty() && Behavior.isAlive((Behavior<?>) arguments[0])) {
                     if (!leadership.isValid()) {
-                        return drop(actor, stash, stash.size());
+                        return drop(actor.self(), stash, stash.size());
                     }
                     goesOn = false;
-                    Consumer<Behavior<?>> took = EntityGuard.unstashes(stash.head(), Behaviors.same());
-                    arguments[0] = method.invoke(stash, arguments);
-                    took.accept(Behaviors.same());
+                    arguments[0] = unstashOne(method, arguments);
                 }
                 return arguments[0];
             } finally {
                 isUnstashing = false;
+            }
+        }
+
+        /**
+         * Resumes here after a failure. The supervisor would leave the other commands in the stash,
+         * and go on without the interceptor of the persistence, so that the next message fails.
+         */
+        private Object unstashOne(Method method, Object[] arguments) throws ReflectiveOperationException {
+            Consumer<Behavior<?>> took = EntityGuard.unstashes(stash.head(), Behaviors.same());
+            try {
+                Object next = method.invoke(stash, arguments);
+                took.accept(Behaviors.same());
+                return next;
+            } catch (InvocationTargetException e) {
+                if (!(e.getCause() instanceof UnstashException<?> failure && AkkaStash.resumes(actor, failure))) {
+                    throw e;
+                }
+                EntityGuard.unstashingFailed(failure.cause());
+                took.accept(Behaviors.same());
+                return AkkaStash.unstashNext(failure.behavior());
             }
         }
     }
