@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random tells, durable messages and reminders reach an entity that stashes them from time to time.
  * Each stored one must succeed, the messages in their order, and none may come again without cause.
- * Unless the entity throws, each tell is handled once.
+ * Unless the entity fails, each tell is handled once.
  */
 @Tag("cluster")
 @Tag("slow")
@@ -54,6 +54,8 @@ class StashSimulationTest {
         /** Akka passes its stash through the whole actor again. */
         UNSTASHES_TO_SAME,
         PERSISTENT,
+        /** It keeps its stash after an exception, and the message that has thrown is done. */
+        RESUMES_PERSISTENT,
         /** A plain stash goes to a persistent actor that has yet to recover. */
         LOADS_PERSISTENT,
         /** It goes to a supervisor that waits after an exception. */
@@ -157,6 +159,8 @@ class StashSimulationTest {
             letter.name = name == null ? "r" + letter.number : name;
             Work work = any(Work.values());
             boolean fits = work == Work.HANGS ? way == Way.TELL : work != Work.THROWS_ONCE || throwsLeft-- > 0;
+            // Akka cannot resume after an exception at the end of a write.
+            fits &= work != Work.THROWS_ONCE || shape != Shape.RESUMES_PERSISTENT || letter.number % 2 != 0;
             letter.work = fits ? work : Work.NONE;
             if (random.nextInt(3) == 0) {
                 boolean isChain = way == Way.REMINDER && random.nextBoolean();
@@ -241,7 +245,11 @@ class StashSimulationTest {
             note("handles " + letter.number);
             boolean isFirst = ++letter.runs == 1;
             if (isFirst && letter.work == Work.THROWS_ONCE) {
-                hasThrown = true;
+                if (shape == Shape.RESUMES_PERSISTENT) {
+                    succeed(letter);
+                } else {
+                    hasThrown = true;
+                }
                 throw new IllegalStateException("as the test wants");
             }
             Letter next = letter.next;
@@ -292,6 +300,9 @@ class StashSimulationTest {
                 case PLAIN -> gate(entity, null);
                 case UNSTASHES_TO_SAME -> gate(entity, Behaviors.same());
                 case PERSISTENT -> new Persistent(entity);
+                case RESUMES_PERSISTENT ->
+                    Behaviors.<String>supervise(new Persistent(entity))
+                            .onFailure(IllegalStateException.class, SupervisorStrategy.resume());
                 case LOADS_PERSISTENT -> gate(entity, new Persistent(entity));
                 case LOADS_SUPERVISED -> gate(entity, supervised(gate(entity, null)));
             };
