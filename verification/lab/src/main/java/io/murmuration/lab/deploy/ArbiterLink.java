@@ -6,6 +6,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.life.ArbiterCalls;
@@ -41,6 +42,7 @@ final class ArbiterLink implements ArbiterCalls {
     private final Node node;
     private final Deployment world;
     private final MemoryArbiter arbiter;
+    private final TransientBackups backups;
     private String whyNoBackup = "";
     private Arbiter.@Nullable Stored deposed;
 
@@ -51,6 +53,7 @@ final class ArbiterLink implements ArbiterCalls {
         this.node = node;
         world = node.world;
         arbiter = world.arbiter;
+        backups = arbiter.newBackups();
     }
 
     @Override
@@ -200,6 +203,7 @@ final class ArbiterLink implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
+        backups.follow(known);
         hasWorked = known.hasWorked();
         owesBackup = known.owesBackup();
         Invariant.NO_FALSE_ALARM.require(
@@ -217,7 +221,7 @@ final class ArbiterLink implements ArbiterCalls {
         call(
                 () -> {
                     try {
-                        Optional<Best> best = arbiter.backups.best(former);
+                        Optional<Best> best = backups.best(former);
                         return () -> then.accept(best);
                     } catch (IOException e) {
                         // Only a call that another claim has overtaken may be refused.
@@ -253,7 +257,7 @@ final class ArbiterLink implements ArbiterCalls {
     void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         call(
                 () -> {
-                    Written written = arbiter.backups.save(backup, bytes -> {});
+                    Written written = backups.save(backup, bytes -> {});
                     world.judge.backedUp(backup.head().clusterId(), isFinal ? Long.MAX_VALUE : backup.revision());
                     return () -> then.accept(new Kept(written));
                 },
@@ -274,7 +278,7 @@ final class ArbiterLink implements ArbiterCalls {
 
         @Override
         public void deleteSurplus() {
-            arbiter.backups.deleteSurplus(written);
+            backups.deleteSurplus(written);
         }
 
         @Override

@@ -58,6 +58,8 @@ record DeployPlan(
         JOINED_TOO_LATE,
         /** In the end, two instances are lost, and the others stop before a recovery. */
         STOPPED_IN_OUTAGE,
+        /** In the end, a person restores an older backup, and that cluster may be lost at once. */
+        RESTORED,
         /** Scaling leaves at most two instances. */
         SHRINKS,
         /** Messages take 80 ms while instances stop. */
@@ -195,6 +197,15 @@ record DeployPlan(
     static DeployPlan stoppedInOutage(long seed) {
         Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.STOPPED_IN_OUTAGE);
         return new DeployPlan(seed, 3 + (int) (seed % 3), 3, features, 40 * MILLI, 20 * MILLI, List.of());
+    }
+
+    /** Returns a run that ends with a restore. */
+    static DeployPlan restored(long seed) {
+        Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.RESTORED);
+        if (seed % 3 != 0) {
+            features.add(Feature.LEASE);
+        }
+        return new DeployPlan(seed, 1 + (int) (seed % 4), 1, features, 40 * MILLI, 20 * MILLI, List.of());
     }
 
     boolean has(Feature feature) {

@@ -1,5 +1,6 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.lab.raft.VirtualDisk;
@@ -83,6 +84,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 joinTooLate();
             } else if (plan().has(DeployPlan.Feature.STOPPED_IN_OUTAGE)) {
                 stopInOutage();
+            } else if (plan().has(DeployPlan.Feature.RESTORED)) {
+                restore();
             }
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
@@ -193,6 +196,47 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         recreate(true);
         await(this::isReady, () -> staying() + " do not continue from the last backups");
         settle();
+    }
+
+    private void restore() {
+        simulation().runUntil(nowNanos() + 12 * SECOND);
+        Saved chosen =
+                Objects.requireNonNull(Objects.requireNonNull(arbiter.record).backup());
+        byte[] backup = arbiter.bytesOf(chosen.file());
+        simulation().runUntil(nowNanos() + 3 * SECOND + random.nextLong(40 * SECOND));
+        List<Pod> old = staying();
+        if (random.nextBoolean()) {
+            retire(old, true);
+        } else {
+            old.forEach(this::kill);
+        }
+        simulation().runUntil(nowNanos() + SECOND);
+        note("deployment", "restores " + chosen.file());
+        judge.restores(arbiter.backups.revisionOf(chosen));
+        Pod first = newPod();
+        long cluster = random.nextLong(1, Long.MAX_VALUE);
+        PodFiles.restore(this, first, cluster, backup, arbiter.backups.timeOf(chosen));
+        launch(first);
+        await(() -> Objects.requireNonNull(arbiter.record).cluster() == cluster, () -> first + " does not claim");
+        simulation().runUntil(nowNanos() + random.nextLong(5 * SECOND));
+        switch (random.nextInt(4)) {
+            case 0 -> stop(first);
+            case 1 -> note("deployment", "keeps " + first);
+            default -> remove(first);
+        }
+        // The former instances return with their files.
+        old.stream().filter(Pod::exists).forEach(this::launch);
+        start(1);
+        after(60 * SECOND, () -> importIfAwaited(backup));
+        settle();
+    }
+
+    /** Follows the advice of instances that find nothing of a restored cluster. */
+    private void importIfAwaited(byte[] backup) {
+        if (Objects.requireNonNull(arbiter.record).sourceMillis() != 0) {
+            note("deployment", "imports the restored backup");
+            arbiter.importBackup(backup);
+        }
     }
 
     private void scale(int wanted) {
@@ -418,14 +462,18 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             starting++;
             after(random.nextLong(1 + plan().spreadNanos()), () -> {
                 starting--;
-                Pod pod = new Pod(simulation(), CLIENTS + pods.size(), plan());
-                pods.add(pod);
-                byName.put(pod.name, pod);
-                byEndpoint.put(pod.endpoint, pod);
-                tally().add(Count.INSTANCES);
-                launch(pod);
+                launch(newPod());
             });
         }
+    }
+
+    private Pod newPod() {
+        Pod pod = new Pod(simulation(), CLIENTS + pods.size(), plan());
+        pods.add(pod);
+        byName.put(pod.name, pod);
+        byEndpoint.put(pod.endpoint, pod);
+        tally().add(Count.INSTANCES);
+        return pod;
     }
 
     void launch(Pod pod) {

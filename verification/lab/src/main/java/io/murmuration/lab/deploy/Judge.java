@@ -16,6 +16,7 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.lab.raft.DurableLog;
 import io.murmuration.lab.simulation.Violation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -106,6 +107,9 @@ final class Judge {
 
     /** When the arbiter has last taken a file of each instance. */
     private final Map<String, Long> fileNanos = new HashMap<>();
+
+    /** The writes that a person has given up by a restore. */
+    private final Set<Bytes> givenUp = new HashSet<>();
 
     private final Set<Long> recoveries = new HashSet<>();
 
@@ -316,6 +320,13 @@ final class Judge {
         }
     }
 
+    /** A person restores the backup with this revision, as all instances have stopped. */
+    void restores(long revision) {
+        clusters.values().forEach(each -> each.ended = true);
+        writes.stream().filter(each -> each.revision() > revision).forEach(each -> givenUp.add(each.key()));
+        writes.removeIf(each -> each.revision() > revision);
+    }
+
     void leftLog(long id, Parking.Log end) {
         logsLeft.merge(id, end, (known, next) -> next.isAheadOf(known) ? next : known);
     }
@@ -504,6 +515,8 @@ final class Judge {
         }
         Set<Bytes> found = new HashSet<>();
         entries.forEach(each -> found.add(each.key()));
+        Invariant.RESTORE_STANDS.require(
+                Collections.disjoint(found, givenUp), () -> "cluster " + shown(cluster) + " has the replaced state");
         for (Acknowledged each : writes) {
             Invariant.WRITES_KEPT.require(
                     each.atNanos() >= beganNanos

@@ -22,7 +22,7 @@ final class MemoryArbiter implements Arbiter {
 
     static final String RECORD = "record";
 
-    final TransientBackups backups = new TransientBackups(this, "simulated", 3);
+    final TransientBackups backups = newBackups();
 
     /** What the record says now; null while there is none. */
     @Nullable
@@ -38,6 +38,11 @@ final class MemoryArbiter implements Arbiter {
     MemoryArbiter(Judge judge, LongSupplier clock) {
         this.judge = judge;
         this.clock = clock;
+    }
+
+    /** Returns the backups for one node, which keeps what it knows of the record there. */
+    TransientBackups newBackups() {
+        return new TransientBackups(this, "simulated", 3);
     }
 
     /** Returns the record as a copy shows it that lags by this time. */
@@ -68,6 +73,14 @@ final class MemoryArbiter implements Arbiter {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         content.writeTo(out);
         files.put(file, out.toByteArray());
+    }
+
+    byte[] bytesOf(String file) {
+        return Objects.requireNonNull(files.get(file));
+    }
+
+    void importBackup(byte[] backup) {
+        files.put(backups.prefix() + "import.backup", backup);
     }
 
     @Override

@@ -23,8 +23,10 @@ import io.murmuration.consensus.store.Store;
 import io.murmuration.lab.raft.Contents;
 import io.murmuration.lab.raft.DurableLog;
 import io.murmuration.lab.raft.SnapshotContent;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -128,13 +130,17 @@ final class PodFiles implements NodeFiles {
 
     /** Replaces the files by those of a founder. */
     void begin(Acceptance acceptance, InitialSnapshot first) {
+        begin(world, pod, acceptance, first);
+    }
+
+    private static void begin(Deployment world, Pod pod, Acceptance acceptance, InitialSnapshot first) {
         SnapshotContent content = Contents.read(first.content());
         pod.reset(new Standing.Initialised(acceptance.clusterId(), acceptance.replicaOf(pod.name)));
         pod.disk.log().found(first.meta(), content);
         world.judge.founded(acceptance, first.meta());
     }
 
-    private Acceptance alone(long cluster, long replica, Origin origin) {
+    private static Acceptance alone(Pod pod, long cluster, long replica, Origin origin) {
         ReplicaAddress self = new ReplicaAddress(replica, pod.name, pod.endpoint, FeatureLevel.NEWEST);
         return new Acceptance(pod.name, cluster, List.of(self), origin);
     }
@@ -161,6 +167,10 @@ final class PodFiles implements NodeFiles {
         Consumer<Optional<Best>> fromBest = best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
             if (best.isPresent() && world.arbiter.list(best.get().name()).isEmpty()) {
                 failed.accept(new IOException("the backup was deleted meanwhile"));
+            } else if (best.isEmpty()
+                    && claim.former() != null
+                    && claim.former().sourceMillis() != 0) {
+                failed.accept(new IOException("the restored cluster has left no backup"));
             } else {
                 built.accept(fromBackup(claim, best));
             }
@@ -186,7 +196,7 @@ final class PodFiles implements NodeFiles {
         boolean isFinal = best.filter(Best::isFinal).isPresent();
         boolean isFirst = best.isEmpty() && claim.mayBeginEmpty();
         Origin origin = new Origin(world.wallMicros(), best.map(Best::name).orElse(""), isFinal);
-        Acceptance alone = alone(claim.note().cluster(), node.random.nextLong(1, Long.MAX_VALUE), origin);
+        Acceptance alone = alone(pod, claim.note().cluster(), node.random.nextLong(1, Long.MAX_VALUE), origin);
         begin(alone, first(alone, isFirst ? QuietTimes.NONE : claim.quiet()));
         String loss = isFirst || isFinal ? "" : "the backup " + origin.backup();
         return new Built(best.map(Best::saved).orElse(null), false, loss, origin.startMicros());
@@ -207,6 +217,22 @@ final class PodFiles implements NodeFiles {
         });
     }
 
+    /** Makes a cluster of a backup, as a person does before the node starts. */
+    static void restore(Deployment world, Pod pod, long cluster, byte[] backup, Instant taken) {
+        long now = world.wallMicros();
+        Acceptance alone = alone(pod, cluster, 1, new Origin(now, "", false));
+        TransientFounding.Source source = () -> new ByteArrayInputStream(backup);
+        world.judge.builds(cluster, true, true);
+        try {
+            TransientFounding founding =
+                    new TransientFounding(cluster, alone.replicas(), now, source, false, QuietTimes.LEAST);
+            begin(world, pod, alone, founding.snapshot());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        pod.note = GenerationNote.restoredAt(now, taken.toEpochMilli());
+    }
+
     private void continueBest(long cluster) throws IOException {
         DurableLog log = pod.disk.log();
         LatestBackup backup = world.arbiter.backups.latest(cluster()).orElse(null);
@@ -216,7 +242,7 @@ final class PodFiles implements NodeFiles {
         }
         long now = world.wallMicros();
         Acceptance alone =
-                alone(cluster, ((Standing.Initialised) pod.standing).replicaId(), new Origin(now, "", false));
+                alone(pod, cluster, ((Standing.Initialised) pod.standing).replicaId(), new Origin(now, "", false));
         begin(
                 alone,
                 new TransientFounding(cluster, alone.replicas(), now, backup.source(), false, QuietTimes.LEAST)
@@ -230,7 +256,7 @@ final class PodFiles implements NodeFiles {
         DurableLog log = pod.disk.log();
         replay.read(log, meta -> Contents.cut(log.content(), node.random));
         long replica = ((Standing.Initialised) pod.standing).replicaId();
-        Acceptance alone = alone(cluster, replica, new Origin(world.wallMicros(), "", false));
+        Acceptance alone = alone(pod, cluster, replica, new Origin(world.wallMicros(), "", false));
         RevisionContinuation now = new RevisionContinuation(world.wallMicros(), false, quiet);
         begin(
                 alone,

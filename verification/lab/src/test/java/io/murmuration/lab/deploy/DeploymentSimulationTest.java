@@ -103,6 +103,15 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void whatARestoreHasReplacedStaysAwayAlsoIfItsClusterIsLostAtOnce() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 2; seed++) {
+            SeedRun run = DeployPlan.restored(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void aStoreThatPausesForItsArbiterMovesToNewInstances() {
         for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
             SeedRun run = DeployPlan.replacedInPause(seed).run(Timeline.NONE);

@@ -1,8 +1,10 @@
 package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
@@ -688,6 +690,17 @@ public final class TransientBackups {
         } else if (now != 0 && now != cluster && now != recorded) {
             throw new IOException("the record in " + arbiter + " names another cluster now");
         }
+    }
+
+    /** Takes over what the node knows of the record and of a restore. */
+    public void follow(Arbitration known) {
+        ClusterRecord record = known.record();
+        if (record != null && !known.isUnrecorded()) {
+            recordNames(record.backup());
+        }
+        GenerationNote note = known.note();
+        boolean isRestoring = note != null && note.sourceMillis() != 0;
+        restoredFrom(known.sourceMillis(), isRestoring || record == null ? _ -> true : record::isGivenUp);
     }
 
     /** Notes which backup belongs to this node's store, in case the record gets lost. */

@@ -5,7 +5,6 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
-import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Rollbacks;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
@@ -219,12 +218,7 @@ final class ArbiterClient implements ArbiterCalls {
         owesBackup = known.owesBackup();
         ClusterRecord record = known.record();
         lastRead = record;
-        if (record != null && !known.isUnrecorded()) {
-            backups.recordNames(record.backup());
-        }
-        GenerationNote note = known.note();
-        boolean isRestoring = note != null && note.sourceMillis() != 0;
-        backups.restoredFrom(known.sourceMillis(), isRestoring || record == null ? _ -> true : record::isGivenUp);
+        backups.follow(known);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
         Saved backup = record == null ? null : record.backup();
         ArbiterWatch.Status status = new ArbiterWatch.Status(
