@@ -230,7 +230,8 @@ class StashSimulationTest {
             assertThat(confirmed).as("%sthe order of durable messages", all).isEqualTo(sent);
             for (Letter each : letters.stream().filter(any -> any.isStored).toList()) {
                 assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
-                int causes = each.timesSet + (each.work == Work.FAILS_ONCE || each.work == Work.THROWS_ONCE ? 1 : 0);
+                boolean fails = each.work == Work.THROWS_ONCE && shape != Shape.RESUMES_PERSISTENT;
+                int causes = each.timesSet + (fails || each.work == Work.FAILS_ONCE ? 1 : 0);
                 // A reminder may leave its stash just after its delivery has been given up.
                 // So may a message, which only that life of its entity then knows as handled.
                 int late = hasWaitedLong && (each.way == Way.REMINDER || hasThrown) ? 1 : 0;

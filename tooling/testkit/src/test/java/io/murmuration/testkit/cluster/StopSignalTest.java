@@ -8,6 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.internal.PoisonPill;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
@@ -438,6 +439,85 @@ class StopSignalTest {
 
         assertThat(log).endsWith("item 1", "item 2");
         assertThat(stops).hasValue(stash.equals("backoff") ? 1 : 0);
+    }
+
+    @Test
+    void aWorkerBeginsNoNoticeFromTheStashOfItsBackoffAfterTheEndOfItsSession() {
+        Duration pause = Duration.ofMillis(500);
+        ActorRef<Integer> worker = persistent(Behaviors.supervise(Behaviors.<Integer>receive(
+                        (context, _) -> {
+                            for (int i = 0; i < 3; i++) {
+                                context.watch(context.spawnAnonymous(Behaviors.setup(_ -> Behaviors.stopped())));
+                            }
+                            throw new IllegalStateException("as the test wants");
+                        },
+                        (context, signal) -> {
+                            if (signal instanceof Terminated) {
+                                log.add("notice");
+                                Guards.leadership(context).invalidate();
+                            }
+                            return Behaviors.same();
+                        }))
+                .onFailure(
+                        SupervisorStrategy.restartWithBackoff(pause, pause, 0).withStopChildren(false)));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("notice");
+    }
+
+    @Test
+    void aChildKeepsItsGuardIfASupervisorAroundThatResumesAfterAFailureInAStash() {
+        Behavior<Integer> working = Behaviors.receive((context, item) -> {
+            log.add("item " + item);
+            if (item == 0) {
+                throw new IllegalStateException("as the test wants");
+            }
+            Guards.leadership(context).invalidate();
+            return Behaviors.same();
+        });
+        Behavior<Integer> loading = Behaviors.withStash(
+                1,
+                stash -> Behaviors.receiveMessage(item -> {
+                    stash.stash(item);
+                    return stash.unstashAll(working);
+                }));
+        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> child = context.spawnAnonymous(
+                    Behaviors.supervise(Coordination.guardChild(loading)).onFailure(SupervisorStrategy.resume()));
+            List.of(0, 1, 2).forEach(child::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 0", "item 1");
+    }
+
+    @Test
+    void aMessageOfAPublicClassOfPersistenceWaitsForABackoffAsAnyOther() {
+        Duration pause = Duration.ofMillis(500);
+        Behavior<Object> projection = Behaviors.receive((context, message) -> {
+            if (message instanceof PersistenceId id) {
+                log.add(id.id());
+                return Behaviors.same();
+            } else if (!message.equals(0)) {
+                log.add(message.toString());
+                return Behaviors.same();
+            }
+            List.of("first", PersistenceId.ofUniqueId("second")).forEach(context.getSelf()::tell);
+            throw new IllegalStateException("as the test wants");
+        });
+        ActorRef<Integer> worker = persistent(Behaviors.supervise(projection)
+                .onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0))
+                .narrow());
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("first", "second");
     }
 
     @Test

@@ -76,7 +76,8 @@ final class AkkaStash {
      * Guards the stashes that Akka keeps for an actor: those of its persistence, and that of a
      * backoff. Akka empties each within one message, and offers no place for a check between two.
      *
-     * @param isHeld whether messages wait before a guard, and so reach only the stash of effects
+     * @param isHeld whether messages wait before a guard. Only the stash of effects then fills as a
+     *     rule, and the others are left alone while they are empty
      */
     static void guardStashes(ActorContext<?> actor, Leadership leadership, boolean isHeld) {
         for (Behavior<?> each = actor.currentBehavior();
@@ -86,14 +87,15 @@ final class AkkaStash {
             if (isOfPersistence(interceptor)) {
                 Way way = WAYS.get(interceptor.getClass());
                 Object state = Objects.requireNonNull(read(way.state(), interceptor));
-                for (Field field : isHeld ? List.of(way.ofEffects()) : List.of(way.ofEffects(), way.ofWrites())) {
-                    if (read(field, state) instanceof StashBufferImpl<?> plain) {
-                        write(field, state, UnstashGuard.around(plain, leadership, actor));
-                    }
+                if (read(way.ofEffects(), state) instanceof StashBufferImpl<?> plain) {
+                    write(way.ofEffects(), state, UnstashGuard.around(plain, leadership, actor));
                 }
-            } else if (!isHeld
-                    && restartOf(interceptor) instanceof Tuple2<?, ?> restart
-                    && restart._1() instanceof StashBufferImpl<?> plain) {
+                if (read(way.ofWrites(), state) instanceof StashBufferImpl<?> plain && (!isHeld || plain.nonEmpty())) {
+                    write(way.ofWrites(), state, UnstashGuard.around(plain, leadership, actor));
+                }
+            } else if (restartOf(interceptor) instanceof Tuple2<?, ?> restart
+                    && restart._1() instanceof StashBufferImpl<?> plain
+                    && (!isHeld || plain.nonEmpty())) {
                 Object guarded = UnstashGuard.around(plain, leadership, actor);
                 write(RESTARTING, interceptor, new Tuple2<>(guarded, restart._2()));
             }
@@ -150,9 +152,15 @@ final class AkkaStash {
         return state.contains("$Persisting") || state.endsWith("$StoringSnapshot");
     }
 
-    /** Returns whether a message is one of Akka's persistence, which its stash does not take. */
+    /**
+     * Returns whether a message is one of Akka's persistence, which its stash does not take. Those
+     * of its other packages, such as the envelope of a query, are messages of the application.
+     */
     static boolean isOwn(Object message) {
-        return message.getClass().getName().startsWith(PERSISTENCE);
+        String name = message.getClass().getName();
+        return name.startsWith(PERSISTENCE)
+                && (name.lastIndexOf('.') < PERSISTENCE.length()
+                        || (name.startsWith("typed.", PERSISTENCE.length()) && name.contains(".internal.")));
     }
 
     /** Returns whether it is such a message, and carries no command. */

@@ -652,6 +652,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     successor.drop();
                 }
             }
+            AkkaStash.guardStashes(context.asScala(), run.leadership, true);
             Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             took.accept(next);

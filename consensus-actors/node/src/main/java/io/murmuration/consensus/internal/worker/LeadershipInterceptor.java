@@ -6,6 +6,8 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.InterceptorImpl;
+import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import java.util.function.Supplier;
@@ -102,7 +104,11 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
             Throwable printable = ListenerCalls.printable(e);
             if (!busy.wasInterrupted()) {
                 // Akka logs it in the parent, which fails too if the text cannot be read.
-                if (printable instanceof RuntimeException unchecked) {
+                if (printable instanceof UnstashException<?> failure) {
+                    // A supervisor around this guard resumes with that behavior.
+                    Behavior<Object> failed = failure.behavior().unsafeCast();
+                    throw new UnstashException<>(failure.cause(), new InterceptorImpl<>(this, failed));
+                } else if (printable instanceof RuntimeException unchecked) {
                     throw unchecked;
                 }
                 throw e;

@@ -233,7 +233,6 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
                 if (!(e.getCause() instanceof UnstashException<?> failure && AkkaStash.resumes(actor, failure))) {
                     throw e;
                 }
-                EntityGuard.unstashingFailed(failure.cause());
                 took.accept(Behaviors.same());
                 return AkkaStash.unstashNext(failure.behavior());
             }
