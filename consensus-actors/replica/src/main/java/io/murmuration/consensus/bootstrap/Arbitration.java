@@ -61,6 +61,8 @@ public final class Arbitration implements Permit {
                     + " datasource. If the record is lost, stop all instances, and start new ones with empty data"
                     + " directories";
 
+    private static final int STORE_MARKS = 0x7f;
+
     private static final String SHARED = ": give deployments that share an arbiter different cluster names, or delete"
             + " the record and the backups of a store that is over";
 
@@ -188,6 +190,11 @@ public final class Arbitration implements Permit {
         return own == 0 && record != null ? record.sourceMillis() : own;
     }
 
+    /** Returns the cluster that this node claims with an empty store; else 0. */
+    public long emptyClaim() {
+        return phase == Phase.CLAIMING && claimed != null && claimed.hasBegunEmpty() ? claimed.cluster : 0;
+    }
+
     /** Returns why this node is not ready; empty if the record is no reason for that. */
     public String waiting() {
         return waiting;
@@ -213,11 +220,14 @@ public final class Arbitration implements Permit {
         return whyNoWrite.isEmpty() ? fileTest.problem() : whyNoWrite;
     }
 
+    /** Returns whether the record as last found is of a store that this node has never been in. */
+    public boolean hasForeignRecord() {
+        return calls.record() != null && !isCurrent() && note == null && !isFollowed;
+    }
+
     /** Returns whether the arbiter belongs to another store, which no waiting changes. */
     private boolean isTaken() {
-        return calls.isFresh()
-                && !isCurrent()
-                && (calls.record() == null ? hasOthersBackups && !hadRecord() : note == null && !isFollowed);
+        return calls.isFresh() && (calls.record() == null ? hasOthersBackups && !hadRecord() : hasForeignRecord());
     }
 
     /** Returns whether the problem is only a call that takes long. */
@@ -240,11 +250,24 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
             long away = problem().isEmpty() || isSlow() ? 0 : NodeAdvertisement.ARBITER_AWAY;
-            return placeMark() << 8 | away | (1L + Math.floorMod(record.store, 0x7f));
+            return placeMark() << 8 | away | storeMark(record);
         } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && seen.hasRecord()) {
             return NodeAdvertisement.ARBITER_FREE;
         }
         return settings.leaseMillis() > 0 && hadRecord() ? placeMark() << 8 : 0;
+    }
+
+    private static long storeMark(ClusterRecord record) {
+        return 1L + Math.floorMod(record.store, STORE_MARKS);
+    }
+
+    /** Returns whether a member finds the record of another store in the same place. */
+    private boolean differsAtOthers(ClusterRecord record) {
+        return seen.fleet().instances().stream()
+                .map(Fleet.Instance::advertisement)
+                .filter(each -> each.clusterId() == seen.cluster() && each.arbiterMark() >>> 8 == placeMark())
+                .map(each -> each.arbiterMark() & STORE_MARKS)
+                .anyMatch(store -> store != 0 && store != storeMark(record));
     }
 
     private long placeMark() {
@@ -615,6 +638,12 @@ public final class Arbitration implements Permit {
                     + (record == null ? "backups" : "record") + " of another store, as when a folder is mounted late."
                     + " Nothing was deleted. Stop this instance, and start one with an empty data directory");
             return true;
+        } else if (record != null && isTaken() && !record.isOver(cluster) && differsAtOthers(record)) {
+            phase = Phase.STOPPED;
+            effects.stop("this node has left cluster " + Long.toHexString(cluster) + ", because it finds the record of"
+                    + " another store than the other instances, as when they lack a mount. Nothing was deleted. Give"
+                    + " all instances the same arbiter, and start them with empty data directories");
+            return true;
         } else if (record == null || isCurrent()) {
             return false;
         } else if (record.isOver(cluster) || (own != null && own.generation() <= record.generation)) {
@@ -872,6 +901,9 @@ public final class Arbitration implements Permit {
             return "this node has built a cluster, and waits for the arbiter: its record is missing";
         } else if (!own.version().equals(Objects.toString(calls.version(), ""))) {
             startOver("The record has changed while this node built cluster " + Long.toHexString(own.cluster()));
+            return "";
+        } else if (record == null && hasOthersBackups && emptyClaim() != 0) {
+            startOver("Backups have appeared while this node built the empty store " + Long.toHexString(own.cluster()));
             return "";
         } else if (claimed == null && own.kind() == Kind.UNCLAIMED_COPY) {
             // The record must name the backup, and only the process that has read it knew which.

@@ -288,7 +288,7 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
     @Override
     public void read() {
         boolean mayAdopt = core.phase() == Phase.STARTING || core.phase() == Phase.SERVING;
-        arbiter.read(mayAdopt ? life.cluster() : 0, unnoted, this);
+        arbiter.read(mayAdopt ? life.cluster() : core.emptyClaim(), unnoted, this);
     }
 
     @Override

@@ -814,6 +814,49 @@ class ArbiterTest {
     }
 
     @Test
+    void aFolderWithOnlyAnImportThatIsMountedLateGetsNoBackupOfTheEmptyStore() throws IOException {
+        try (Platform platform = platform(false, "expect = 1\nbackup.every = 1 s")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            Path last = backups().stream().max(Path::compareTo).orElseThrow();
+            String prefix = String.valueOf(last.getFileName()).split("\\.", 2)[0];
+            Path volume = Files.createDirectory(top.resolve("volume"));
+            Files.copy(last, volume.resolve(prefix + ".import.backup"));
+            mount(Files.createDirectory(top.resolve("covered")));
+            platform.start(1);
+            put(platform, "empty");
+
+            mount(volume);
+            platform.pass(A_WHILE);
+            platform.stop(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInstanceThatFindsTheRecordOfAnotherStoreAddsNoBackupToIt(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 s")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Path> real = backups();
+            List<Instance> misled = platform.start(1, elsewhere(leased));
+            platform.launch(1, "");
+            platform.pass(A_WHILE);
+
+            platform.stop(misled);
+            platform.pass(A_WHILE);
+            platform.stop(platform.running);
+
+            assertThat(backups()).containsExactlyInAnyOrderElementsOf(real);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
     void onlyAChangeOrALostBackupIsWrittenAndTheNewestStillCountsAsNew() throws IOException {
         Duration minutes = Duration.ofSeconds(130);
         try (Platform platform = platform(true, "expect = 1")) {

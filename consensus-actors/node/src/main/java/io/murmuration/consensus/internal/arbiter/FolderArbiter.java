@@ -115,15 +115,36 @@ public final class FolderArbiter implements Arbiter {
 
     @Override
     public Optional<String> swap(String record, @Nullable String expected, byte[] bytes) throws IOException {
+        if (expected == null) {
+            return create(record, bytes, () -> true);
+        }
         Arbiters.checkRecord(record, bytes);
         try {
-            return expected == null ? create(record, bytes) : replace(folder.resolve(record + RECORD), expected, bytes);
+            return replace(folder.resolve(record + RECORD), expected, bytes);
         } catch (IOException e) {
             throw failure("written", e);
         }
     }
 
-    private Optional<String> create(String record, byte[] bytes) throws IOException {
+    /** Something that must be true of the folder. */
+    public interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    /**
+     * Creates a record if there is none, and the condition holds. That is asked once the record is
+     * prepared, so a volume that is mounted later does not get it.
+     */
+    public Optional<String> create(String record, byte[] bytes, Condition condition) throws IOException {
+        Arbiters.checkRecord(record, bytes);
+        try {
+            return putInPlace(record, bytes, condition);
+        } catch (IOException e) {
+            throw failure("written", e);
+        }
+    }
+
+    private Optional<String> putInPlace(String record, byte[] bytes, Condition condition) throws IOException {
         PrivateFiles.createFolder(folder);
         delete(Leftover.abandoned(leftovers(PREPARED), record, PREPARED_KEPT), record, PREPARED);
         String version = versionAfter(0);
@@ -133,6 +154,9 @@ public final class FolderArbiter implements Arbiter {
             writeText(prepared, version, bytes);
             Files.createFile(prepared.resolve(HEAD + version));
             sync(prepared);
+            if (!condition.holds()) {
+                return Optional.empty();
+            }
             try {
                 Files.move(prepared, home, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {

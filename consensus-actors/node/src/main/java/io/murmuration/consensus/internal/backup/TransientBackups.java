@@ -723,9 +723,11 @@ public final class TransientBackups {
         String newest =
                 written(there).stream().max(order(there)).map(Entry::name).orElse(null);
         Saved own = named;
-        if (newest == null
-                || (own != null && own.file().equals(newest))
-                || clusters().names(cluster)) {
+        if (newest == null) {
+            return there.stream().anyMatch(names::isImported)
+                    && (own == null || !there.contains(own.file()))
+                    && !clusters().names(cluster);
+        } else if ((own != null && own.file().equals(newest)) || clusters().names(cluster)) {
             return false;
         }
         try (InputStream in = stream(newest)) {
@@ -734,6 +736,16 @@ public final class TransientBackups {
         } catch (IOException e) {
             throw new IOException("the backup " + locate(newest) + " cannot be read: " + FileErrors.text(e), e);
         }
+    }
+
+    /** Swaps the record. The first of an empty store is refused in a folder that has backups. */
+    public Optional<String> swapRecord(@Nullable String version, byte[] bytes) throws IOException {
+        if (version == null && arbiter instanceof FolderArbiter folder) {
+            ClusterRecord first = ClusterRecord.decode(bytes);
+            return folder.create(
+                    prefix() + "record", bytes, () -> !first.hasBegunEmpty() || !areOfOthers(first.cluster()));
+        }
+        return arbiter.swap(prefix() + "record", version, bytes);
     }
 
     public boolean hasRecord() throws IOException {

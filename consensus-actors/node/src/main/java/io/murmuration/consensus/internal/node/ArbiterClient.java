@@ -58,6 +58,9 @@ final class ArbiterClient implements ArbiterCalls {
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
 
+    /** The cluster in that record; 0 if there is none, or it is of another store. */
+    private volatile long recorded;
+
     /** The cluster that has found no backups of others; 0 for none. */
     private volatile long heir;
 
@@ -101,12 +104,6 @@ final class ArbiterClient implements ArbiterCalls {
     @Nullable
     ClusterRecord record() {
         return lastRead;
-    }
-
-    /** Returns the cluster in that record; 0 for none. */
-    private long recorded() {
-        ClusterRecord record = lastRead;
-        return record == null ? 0 : record.cluster();
     }
 
     /** Makes a call on another thread, and runs what it returns in the actor. */
@@ -171,7 +168,11 @@ final class ArbiterClient implements ArbiterCalls {
             if (!isTested) {
                 testArbiter();
             }
-            Optional<String> next = arbiter.swap(backups.prefix() + "record", version, record);
+            if (version == null) {
+                // The arbiter may have become another since its backups were listed.
+                heir = 0;
+            }
+            Optional<String> next = backups.swapRecord(version, record);
             return () -> answers.swapped(next.orElse(null));
         });
     }
@@ -218,6 +219,7 @@ final class ArbiterClient implements ArbiterCalls {
         owesBackup = known.owesBackup();
         ClusterRecord record = known.record();
         lastRead = record;
+        recorded = record == null || known.hasForeignRecord() ? 0 : record.cluster();
         backups.follow(known);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
         Saved backup = record == null ? null : record.backup();
@@ -320,7 +322,7 @@ final class ArbiterClient implements ArbiterCalls {
             if (!whyNoBackup.isEmpty()) {
                 throw new IOException(whyNoBackup);
             }
-            Written written = backups.save(backup, recorded(), _ -> progress.incrementAndGet());
+            Written written = backups.save(backup, recorded, _ -> progress.incrementAndGet());
             boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
             missing = backup.head().missing();
             Written next = replaces && extra != null ? written.replacing(extra) : written;
@@ -333,7 +335,7 @@ final class ArbiterClient implements ArbiterCalls {
     /** Stores the last backup of this node, and passes null if that fails. */
     void saveLast(Backup last, boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
         if (++triesOfLast == 1) {
-            recordedBeforeLast = recorded();
+            recordedBeforeLast = recorded;
             arbiter.hurry();
             if (isFinal) {
                 LOG.info(
@@ -345,9 +347,9 @@ final class ArbiterClient implements ArbiterCalls {
                     "the stop waits for the arbiter to take its backup: reason={}",
                     unsaved == null ? "it is silent" : unsaved.reason());
         }
-        long recorded = recordedBeforeLast;
+        long before = recordedBeforeLast;
         node.aside(
-                () -> storage.save(last, isFinal, recorded, progress),
+                () -> storage.save(last, isFinal, before, progress),
                 written -> then.accept(new Kept(written, last.revision())),
                 error -> {
                     unsaved = new Unsaved(isFinal, error);

@@ -355,6 +355,18 @@ class TransientBackupsTest {
         assertThat(files()).filteredOn(file -> file.endsWith(".backup")).containsExactly(name(real));
     }
 
+    @Test
+    void theFirstRecordOfAnEmptyStoreIsRefusedBesideBackups() throws IOException {
+        String record = "murmuration-record 1\ngeneration 1\ncluster 800000000\n%send";
+        byte[] empty = record.formatted("began-empty\n").getBytes(StandardCharsets.UTF_8);
+        save(shop(9), backup(5, 0));
+
+        assertThat(shop(9).swapRecord(null, empty)).isEmpty();
+        assertThat(shop(9).hasRecord()).isFalse();
+        assertThat(shop(9).swapRecord(null, record.formatted("").getBytes(StandardCharsets.UTF_8)))
+                .isPresent();
+    }
+
     private void recordCluster5(Path in) throws IOException {
         String record = "murmuration-record 1\ngeneration 1\ncluster 5\nend";
         new FolderArbiter(in).swap(shop(9).prefix() + "record", null, record.getBytes(StandardCharsets.UTF_8));
