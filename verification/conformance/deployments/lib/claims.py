@@ -394,6 +394,8 @@ def late_mount(trial: Trial) -> None:
     bare.mkdir()
     misled = platform.launch(Order(volume=bare, is_stranger=True))
     platform.await_ready([misled])
+    mounted = platform.launch(Order(is_stranger=True))
+    platform.wait(lambda: "has left cluster" in mounted.why_not_ready(), lambda: f"{mounted.name} stays")
     misled.mount(platform.volume)
     say("the volume is mounted")
     platform.wait(lambda: "another store" in misled.why_not_ready(), lambda: f"{misled.name} does not stop")
@@ -401,7 +403,7 @@ def late_mount(trial: Trial) -> None:
     refused = misled.ask("PUT", "/kv?key=misled", "x") is None
     trial.check(refused, "the empty store stops", misled.why_not_ready())
     platform.empty()
-    trial.check(real and real <= backups(), "every backup stays", f"{len(real & backups())} of {len(real)}")
+    trial.check(real and real == backups(), "the volume keeps just its own backups", sorted(real ^ backups()))
     platform.start(1)
 
 
