@@ -159,8 +159,6 @@ class StashSimulationTest {
             letter.name = name == null ? "r" + letter.number : name;
             Work work = any(Work.values());
             boolean fits = work == Work.HANGS ? way == Way.TELL : work != Work.THROWS_ONCE || throwsLeft-- > 0;
-            // Akka cannot resume after an exception at the end of a write.
-            fits &= work != Work.THROWS_ONCE || shape != Shape.RESUMES_PERSISTENT || letter.number % 2 != 0;
             letter.work = fits ? work : Work.NONE;
             if (random.nextInt(3) == 0) {
                 boolean isChain = way == Way.REMINDER && random.nextBoolean();
@@ -230,7 +228,7 @@ class StashSimulationTest {
             assertThat(confirmed).as("%sthe order of durable messages", all).isEqualTo(sent);
             for (Letter each : letters.stream().filter(any -> any.isStored).toList()) {
                 assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
-                boolean fails = each.work == Work.THROWS_ONCE && shape != Shape.RESUMES_PERSISTENT;
+                boolean fails = each.work == Work.THROWS_ONCE && !resumesAfter(each);
                 int causes = each.timesSet + (fails || each.work == Work.FAILS_ONCE ? 1 : 0);
                 // A reminder may leave its stash just after its delivery has been given up.
                 // So may a message, which only that life of its entity then knows as handled.
@@ -246,7 +244,7 @@ class StashSimulationTest {
             note("handles " + letter.number);
             boolean isFirst = ++letter.runs == 1;
             if (isFirst && letter.work == Work.THROWS_ONCE) {
-                if (shape == Shape.RESUMES_PERSISTENT) {
+                if (resumesAfter(letter)) {
                     succeed(letter);
                 } else {
                     hasThrown = true;
@@ -273,6 +271,11 @@ class StashSimulationTest {
             if (!work.isDone()) {
                 entity.confirmAfter(work);
             }
+        }
+
+        /** An exception at the end of a write fails the entity all the same. */
+        private boolean resumesAfter(Letter letter) {
+            return shape == Shape.RESUMES_PERSISTENT && letter.number % 2 != 0;
         }
 
         private void later(Runnable end) {

@@ -439,6 +439,26 @@ class StashedWorkTest {
         assertThat(handled).endsWith("look 9");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPersistentActorThatWouldResumeWithinAWriteFailsInstead(boolean isChild) {
+        behavior = _ -> !isChild
+                ? resuming(new Child())
+                : Behaviors.setup(context -> {
+                    ActorRef<String> child = context.spawnAnonymous(Coordination.guardChild(resuming(new Child())));
+                    context.watch(child);
+                    return Behaviors.receiveMessage(command -> {
+                        child.tell(command);
+                        return Behaviors.same();
+                    });
+                });
+
+        tell("write", "write and throw", "look");
+        settle();
+
+        assertThat(handled).containsExactly("write", "write and throw", "look");
+    }
+
     private final class Child extends EventSourcedBehavior<String, Integer, Integer> {
 
         Child() {
@@ -456,6 +476,11 @@ class StashedWorkTest {
                 handled.add(command);
                 if (command.equals("bad")) {
                     throw new IllegalArgumentException("as the test wants");
+                }
+                if (command.equals("write and throw")) {
+                    return Effect().persist(List.of(1, 1)).thenRun(() -> {
+                        throw new IllegalArgumentException("as the test wants");
+                    });
                 }
                 return command.equals("write") ? Effect().persist(1) : Effect().none();
             };

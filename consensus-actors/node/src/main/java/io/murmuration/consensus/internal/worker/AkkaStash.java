@@ -14,6 +14,7 @@ import akka.actor.typed.internal.StashBufferImpl;
 import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.internal.adapter.ActorAdapter;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
@@ -50,6 +51,9 @@ final class AkkaStash {
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
+
+    private static final Pattern ENDED_WRITE =
+            Pattern.compile("(SaveSnapshot(Success|Failure)|\\$(Upsert|Delete)Success\\$)$");
 
     /** The fields that lead from the interceptor of a persistent actor to its stashes. */
     private record Way(Field state, Field ofEffects, Field ofWrites) {}
@@ -118,6 +122,35 @@ final class AkkaStash {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Fails a persistent actor that has resumed after an exception at the end of a write. It would
+     * wait for that end for ever, and stash all commands.
+     */
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
+    static void failIfStranded(Behavior<?> before, Object message, Behavior<?> next) {
+        if (!isOwn(message) || !mayResume(before) || !isWriting(before)) {
+            return;
+        }
+        Behavior<?> state = innermost(before);
+        if ((next == Behaviors.same() || innermost(next) == state) && endsWrite(message, state)) {
+            throw new IllegalStateException("a persistent actor cannot resume after a failure at the end of a write");
+        }
+    }
+
+    private static boolean mayResume(Behavior<?> behavior) {
+        return behavior instanceof InterceptorImpl<?, ?> outer
+                && (outer.interceptor() instanceof ResumeSupervisor || mayResume(outer.nestedBehavior()));
+    }
+
+    private static boolean endsWrite(Object message, Behavior<?> state) {
+        String name = message.getClass().getName();
+        if (name.endsWith("$WriteMessageSuccess") && state(state).endsWith("$PersistingEvents")) {
+            Object written = read(field(state.getClass(), "eventCounter"), state);
+            return Objects.equals(written, read(field(state.getClass(), "numberOfEvents"), state));
+        }
+        return isFailedWrite(message) || ENDED_WRITE.matcher(name).find();
     }
 
     /** Does what a persistent actor in this state does at the end of a command. */

@@ -485,6 +485,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     default -> target.apply(context, message);
                 },
                 context);
+        AkkaStash.failIfStranded(context.asScala().currentBehavior(), message, next);
         if (took != null) {
             took.accept(next);
         }

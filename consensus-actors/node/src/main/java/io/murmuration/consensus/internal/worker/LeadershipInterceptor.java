@@ -51,7 +51,11 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (run.leadership.isValid()) {
             busy.enter();
-            return run(context, () -> target.apply(context, message));
+            return run(context, () -> {
+                Behavior<Object> next = target.apply(context, message);
+                AkkaStash.failIfStranded(context.asScala().currentBehavior(), message, next);
+                return next;
+            });
         } else if (AkkaStash.isOwn(message)) {
             return expired();
         }
