@@ -459,6 +459,25 @@ class StashedWorkTest {
         assertThat(handled).containsExactly("write", "write and throw", "look");
     }
 
+    @Test
+    void aPersistentChildThatWouldResumeWithoutItsInterceptorFailsInstead() {
+        SupervisorStrategy once = SupervisorStrategy.restart().withLimit(1, Duration.ofDays(1));
+        behavior = _ -> Behaviors.setup(context -> {
+            ActorRef<String> child = context.spawnAnonymous(Coordination.guardChild(
+                    resuming(Behaviors.<String>supervise(new Child()).onFailure(RuntimeException.class, once))));
+            context.watch(child);
+            return Behaviors.receiveMessage(commands -> {
+                Arrays.stream(commands.split(",")).forEach(child::tell);
+                return Behaviors.same();
+            });
+        });
+
+        tell("look 1", "bad", "write,bad", "look 2");
+        settle();
+
+        assertThat(handled).containsExactly("look 1", "bad", "write", "bad", "look 2");
+    }
+
     private final class Child extends EventSourcedBehavior<String, Integer, Integer> {
 
         Child() {

@@ -125,17 +125,20 @@ final class AkkaStash {
     }
 
     /**
-     * Fails a persistent actor that has resumed after an exception at the end of a write. It would
-     * wait for that end for ever, and stash all commands.
+     * Fails a persistent actor that has resumed where it would never take a command again: at the
+     * end of a write, for which it goes on waiting, or in a stash, without its interceptor.
      */
     @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     static void failIfStranded(Behavior<?> before, Object message, Behavior<?> next) {
-        if (!isOwn(message) || !mayResume(before) || !isWriting(before)) {
+        if (!mayResume(before)) {
             return;
         }
         Behavior<?> state = innermost(before);
-        if ((next == Behaviors.same() || innermost(next) == state) && endsWrite(message, state)) {
+        boolean stays = next == Behaviors.same() || innermost(next) == state;
+        if (stays && isOwn(message) && isWriting(before) && endsWrite(message, state)) {
             throw new IllegalStateException("a persistent actor cannot resume after a failure at the end of a write");
+        } else if (isOwn(innermost(next)) && state(next).endsWith(HANDLING) && !isPersistent(next)) {
+            throw new IllegalStateException("a persistent actor cannot resume after this failure in a stash");
         }
     }
 
