@@ -497,6 +497,32 @@ class StopSignalTest {
     }
 
     @Test
+    void guardsDoNotPileUpIfASupervisorAroundThemRestartsWithinAnUnstashing() {
+        List<Integer> depths = new ArrayList<>();
+        Behavior<Integer> failing = Behaviors.withStash(
+                1,
+                stash -> Behaviors.receive((_, item) -> {
+                    if (item == 0) {
+                        throw new IllegalStateException("as the test wants");
+                    }
+                    depths.add(new Throwable().getStackTrace().length);
+                    stash.stash(0);
+                    return Guards.unstashAll(stash, Behaviors.same());
+                }));
+        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> child = context.spawnAnonymous(
+                    Behaviors.supervise(Coordination.guardChild(failing)).onFailure(SupervisorStrategy.restart()));
+            List.of(1, 2, 3, 4).forEach(child::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(depths.subList(1, 4)).containsOnly(depths.get(1));
+    }
+
+    @Test
     void aMessageOfAPublicClassOfPersistenceWaitsForABackoffAsAnyOther() {
         Duration pause = Duration.ofMillis(500);
         Behavior<Object> projection = Behaviors.receive((context, message) -> {

@@ -68,6 +68,12 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         return Behaviors.same();
     }
 
+    /** A restart within an unstashing to {@code same} puts a new guard inside the former one. */
+    @Override
+    public boolean isSame(BehaviorInterceptor<Object, Object> other) {
+        return ((Object) other) instanceof LeadershipInterceptor guard && guard.run.equals(run);
+    }
+
     /** The end of a backoff is a signal too, with which Akka runs the setup and its stash. */
     static boolean beginsWork(Signal signal) {
         return !(signal instanceof PostStop || signal instanceof PreRestart);
