@@ -18,6 +18,8 @@ import akka.persistence.AtomicWrite;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
 import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.PublishedEvent;
+import akka.persistence.typed.internal.PublishedEventImpl;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
@@ -54,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import scala.Option;
 import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -526,14 +529,19 @@ class StopSignalTest {
     void aMessageOfAPublicClassOfPersistenceWaitsForABackoffAsAnyOther() {
         Duration pause = Duration.ofMillis(500);
         Behavior<Object> projection = Behaviors.receive((context, message) -> {
-            if (message instanceof PersistenceId id) {
-                log.add(id.id());
+            if (message instanceof PersistenceId named) {
+                log.add(named.id());
+                return Behaviors.same();
+            } else if (message instanceof PublishedEvent published) {
+                log.add(published.event().toString());
                 return Behaviors.same();
             } else if (!message.equals(0)) {
                 log.add(message.toString());
                 return Behaviors.same();
             }
-            List.of("first", PersistenceId.ofUniqueId("second")).forEach(context.getSelf()::tell);
+            PersistenceId id = PersistenceId.ofUniqueId("second");
+            List.of("first", id, new PublishedEventImpl(id, 1, "third", 0, Option.empty(), Option.empty()))
+                    .forEach(context.getSelf()::tell);
             throw new IllegalStateException("as the test wants");
         });
         ActorRef<Integer> worker = persistent(Behaviors.supervise(projection)
@@ -543,7 +551,7 @@ class StopSignalTest {
         worker.tell(0);
         cluster.time().advance(Duration.ofSeconds(3));
 
-        assertThat(log).containsExactly("first", "second");
+        assertThat(log).containsExactly("first", "second", "third");
     }
 
     @Test

@@ -52,6 +52,22 @@ final class AkkaStash {
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
+    /** Akka stashes these like commands: the events of other replicas, and its public values. */
+    private static final Pattern LIKE_COMMANDS = Pattern.compile(
+            "[.$](ReplicatedEventEnvelope|PublishedEventImpl|PersistentImpl|SnapshotMetadata|SelectedSnapshot)$");
+
+    /** Its other packages, such as that of queries, have messages of the application. */
+    private static final ClassValue<Boolean> OWN = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            String name = type.getName();
+            return name.startsWith(PERSISTENCE)
+                    && !LIKE_COMMANDS.matcher(name).find()
+                    && (name.lastIndexOf('.') < PERSISTENCE.length()
+                            || (name.startsWith("typed.", PERSISTENCE.length()) && name.contains(".internal.")));
+        }
+    };
+
     private static final Pattern ENDED_WRITE =
             Pattern.compile("(SaveSnapshot(Success|Failure)|\\$(Upsert|Delete)Success\\$)$");
 
@@ -188,15 +204,9 @@ final class AkkaStash {
         return state.contains("$Persisting") || state.endsWith("$StoringSnapshot");
     }
 
-    /**
-     * Returns whether a message is one of Akka's persistence, which its stash does not take. Those
-     * of its other packages, such as the envelope of a query, are messages of the application.
-     */
+    /** Returns whether a message is one of Akka's persistence, which its stash does not take. */
     static boolean isOwn(Object message) {
-        String name = message.getClass().getName();
-        return name.startsWith(PERSISTENCE)
-                && (name.lastIndexOf('.') < PERSISTENCE.length()
-                        || (name.startsWith("typed.", PERSISTENCE.length()) && name.contains(".internal.")));
+        return OWN.get(message.getClass());
     }
 
     /** Returns whether it is such a message, and carries no command. */
