@@ -104,6 +104,9 @@ public final class Arbitration implements Permit {
     /** Whether another member has found a record in the same place, where this node finds none. */
     private boolean othersHaveRecord;
 
+    /** The mark of the store in that record; 0 for none. */
+    private long storeOfOthers;
+
     /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
     private boolean isFollowed;
 
@@ -261,13 +264,13 @@ public final class Arbitration implements Permit {
         return 1L + Math.floorMod(record.store, STORE_MARKS);
     }
 
-    /** Returns whether a member finds the record of another store in the same place. */
-    private boolean differsAtOthers(ClusterRecord record) {
-        return seen.fleet().instances().stream()
-                .map(Fleet.Instance::advertisement)
-                .filter(each -> each.clusterId() == seen.cluster() && each.arbiterMark() >>> 8 == placeMark())
-                .map(each -> each.arbiterMark() & STORE_MARKS)
-                .anyMatch(store -> store != 0 && store != storeMark(record));
+    /** Notes what the members of this node's cluster have found in the same place. */
+    private void learnFrom(NodeAdvertisement member) {
+        if (member.clusterId() == seen.cluster() && member.arbiterMark() >>> 8 == placeMark()) {
+            othersHaveRecord = true;
+            long store = member.arbiterMark() & STORE_MARKS;
+            storeOfOthers = store == 0 ? storeOfOthers : store;
+        }
     }
 
     private long placeMark() {
@@ -358,6 +361,7 @@ public final class Arbitration implements Permit {
             if (situation.cluster() != seen.cluster()) {
                 note = note != null && note.cluster() == situation.cluster() ? note : null;
                 othersHaveRecord = false;
+                storeOfOthers = 0;
                 ClusterRecord record = calls.record();
                 if (situation.cluster() != 0 && (record == null || record.cluster != situation.cluster())) {
                     // Gossip may show a new cluster before the next read does.
@@ -366,9 +370,7 @@ public final class Arbitration implements Permit {
             }
             seen = situation;
             phase = situation.cluster() == 0 ? Phase.FOUNDING : Phase.SERVING;
-            othersHaveRecord |= situation.fleet().instances().stream()
-                    .anyMatch(each -> each.advertisement().clusterId() == situation.cluster()
-                            && each.advertisement().arbiterMark() >>> 8 == placeMark());
+            situation.fleet().instances().forEach(each -> learnFrom(each.advertisement()));
         } else {
             seen = new Situation(seen.cluster(), List.of(), situation.fleet(), situation.survey());
         }
@@ -627,22 +629,27 @@ public final class Arbitration implements Permit {
         }
     }
 
+    /** A cluster that no record has named may be an older one beside a store of the same name. */
+    private boolean isOfOtherStore(@Nullable ClusterRecord record) {
+        if (record == null) {
+            return calls.isFresh() && hasOthersBackups && (note != null || othersHaveRecord);
+        } else if (note != null) {
+            return !isCurrent() && note.store() != record.store;
+        }
+        return isTaken() && !record.isOver(seen.cluster()) && storeOfOthers != 0 && storeOfOthers != storeMark(record);
+    }
+
     /** Leaves the cluster of this node if the record names another. Returns whether it does. */
     private boolean isReplaced() {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         long cluster = seen.cluster();
-        if (own != null && (record == null ? isTaken() : !isCurrent() && own.store() != record.store)) {
+        if (isOfOtherStore(record)) {
             phase = Phase.STOPPED;
-            effects.stop("cluster " + Long.toHexString(cluster) + " has stopped, because the arbiter now has the "
-                    + (record == null ? "backups" : "record") + " of another store, as when a folder is mounted late."
-                    + " Nothing was deleted. Stop this instance, and start one with an empty data directory");
-            return true;
-        } else if (record != null && isTaken() && !record.isOver(cluster) && differsAtOthers(record)) {
-            phase = Phase.STOPPED;
-            effects.stop("this node has left cluster " + Long.toHexString(cluster) + ", because it finds the record of"
-                    + " another store than the other instances, as when they lack a mount. Nothing was deleted. Give"
-                    + " all instances the same arbiter, and start them with empty data directories");
+            effects.stop("cluster " + Long.toHexString(cluster) + " has stopped at this node, because its arbiter has"
+                    + " the " + (record == null ? "backups" : "record") + " of another store, as when a folder is"
+                    + " mounted late, here or at the others. Nothing was deleted. Give all instances the same"
+                    + " arbiter, stop them, and start new ones with empty data directories");
             return true;
         } else if (record == null || isCurrent()) {
             return false;

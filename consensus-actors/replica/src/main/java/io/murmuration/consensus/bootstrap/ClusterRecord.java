@@ -267,6 +267,11 @@ public final class ClusterRecord {
         return hasBegunEmpty && backup == null;
     }
 
+    /** Returns whether no claim has built the cluster from a backup or a replica. */
+    public boolean continuesNothing() {
+        return hasBegunEmpty() || (beganMicros == 0 && loss.isEmpty());
+    }
+
     /** Returns whether the cluster had committed more than a backup of it has. */
     boolean isAheadOf(Saved saved) {
         return term > saved.term() || index > saved.index();

@@ -824,11 +824,13 @@ class ArbiterTest {
             Path volume = Files.createDirectory(top.resolve("volume"));
             Files.copy(last, volume.resolve(prefix + ".import.backup"));
             mount(Files.createDirectory(top.resolve("covered")));
-            platform.start(1);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            platform.start(1).get(0).coordination.listen(told::add, Runnable::run);
             put(platform, "empty");
 
             mount(volume);
             platform.pass(A_WHILE);
+            assertThat(told).anyMatch(each -> each.toString().contains("the backups of another store"));
             platform.stop(platform.running);
 
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");

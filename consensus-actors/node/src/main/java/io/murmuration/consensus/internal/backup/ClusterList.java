@@ -22,10 +22,15 @@ public record ClusterList(Arbiter arbiter, String file) {
 
     /** Notes that a cluster began, unless that is known. Those before it are over. */
     public void began(long cluster) throws IOException {
+        began(cluster, () -> true);
+    }
+
+    /** @param isItsFolder is asked once the unfinished file exists, as for a backup */
+    void began(long cluster, FolderArbiter.Condition isItsFolder) throws IOException {
         List<String> ids = read();
         if (!ids.contains(familyOf(cluster))) {
             ids.add(familyOf(cluster));
-            write(ids);
+            write(ids, isItsFolder);
         }
     }
 
@@ -35,7 +40,7 @@ public record ClusterList(Arbiter arbiter, String file) {
         List<String> ids = read();
         if (ids.indexOf(familyOf(cluster)) == ids.size() - 1) {
             ids.add(ENDED);
-            write(ids);
+            write(ids, () -> true);
         }
     }
 
@@ -79,10 +84,15 @@ public record ClusterList(Arbiter arbiter, String file) {
         }
     }
 
-    private void write(List<String> ids) throws IOException {
+    private void write(List<String> ids, FolderArbiter.Condition isItsFolder) throws IOException {
         if (arbiter instanceof FolderArbiter) {
             String text = String.join("\n", ids.subList(Math.max(0, ids.size() - KEPT), ids.size())) + "\n";
-            arbiter.put(file, out -> out.write(text.getBytes(StandardCharsets.US_ASCII)));
+            arbiter.put(file, out -> {
+                if (!isItsFolder.holds()) {
+                    throw new IOException("its record names another cluster, or none");
+                }
+                out.write(text.getBytes(StandardCharsets.US_ASCII));
+            });
         }
     }
 

@@ -738,12 +738,12 @@ public final class TransientBackups {
         }
     }
 
-    /** Swaps the record. The first of an empty store is refused in a folder that has backups. */
+    /** Swaps the record. The first is refused in a folder whose backups it would only replace. */
     public Optional<String> swapRecord(@Nullable String version, byte[] bytes) throws IOException {
         if (version == null && arbiter instanceof FolderArbiter folder) {
             ClusterRecord first = ClusterRecord.decode(bytes);
             return folder.create(
-                    prefix() + "record", bytes, () -> !first.hasBegunEmpty() || !areOfOthers(first.cluster()));
+                    prefix() + "record", bytes, () -> !first.continuesNothing() || !areOfOthers(first.cluster()));
         }
         return arbiter.swap(prefix() + "record", version, bytes);
     }
@@ -906,6 +906,11 @@ public final class TransientBackups {
 
     public OfferFiles offers() {
         return new OfferFiles(arbiter, names.prefix(), watched);
+    }
+
+    /** Lists a new cluster. One that has a record is listed only in the folder of that. */
+    public void began(long cluster, boolean isRecorded) throws IOException {
+        clusters().began(cluster, () -> !isRecorded || recorded(0) == cluster);
     }
 
     public ClusterList clusters() {

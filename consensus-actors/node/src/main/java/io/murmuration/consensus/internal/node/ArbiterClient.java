@@ -40,6 +40,8 @@ final class ArbiterClient implements ArbiterCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(ArbiterClient.class);
 
+    private static final int READS_PER_LOOK = 3;
+
     private final CoordinationActor node;
     private final Arbiter arbiter;
     private final TransientBackups backups;
@@ -47,6 +49,7 @@ final class ArbiterClient implements ArbiterCalls {
     private final ArbiterWatch watch;
     private final Executor aside;
     private final LongSupplier wallMicros;
+    private final AtomicLong looks = new AtomicLong();
     private final AtomicLong progress = new AtomicLong();
 
     /** Whether the arbiter has passed its test. One call runs at a time. */
@@ -145,7 +148,9 @@ final class ArbiterClient implements ArbiterCalls {
 
     /** This takes several calls, after which the answer of a slow arbiter is too old to act on. */
     private boolean areBackupsForeign(long cluster) throws IOException {
-        heir = heir == cluster || !backups.areOfOthers(cluster) ? cluster : 0;
+        // A volume may be mounted at any time, so some reads look again.
+        boolean isKnown = heir == cluster && looks.incrementAndGet() % READS_PER_LOOK != 0;
+        heir = isKnown || !backups.areOfOthers(cluster) ? cluster : 0;
         return heir != cluster;
     }
 
@@ -206,7 +211,7 @@ final class ArbiterClient implements ArbiterCalls {
     public void began(long cluster, @Nullable Saved backup) {
         aside.execute(() -> {
             try {
-                storage.began(cluster, backup == null ? "" : backup.file());
+                storage.began(cluster, backup == null ? "" : backup.file(), true);
             } catch (IOException e) {
                 LOG.warn("older nodes may not learn of this cluster: reason={}", FileErrors.text(e));
             }

@@ -240,7 +240,7 @@ final class TransientStorage {
         whileOpen(() -> {
             accept(acceptance);
             Origin origin = Objects.requireNonNull(acceptance.origin());
-            began(acceptance.clusterId(), origin.backup());
+            began(acceptance.clusterId(), origin.backup(), false);
             QuietTimes quiet = origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings.max(ports.quietTimes());
             createLogs(
                     acceptance,
@@ -252,12 +252,12 @@ final class TransientStorage {
     }
 
     /** Tells nodes of milestone 4 that a cluster has begun. */
-    void began(long cluster, String backup) throws IOException {
+    void began(long cluster, String backup, boolean isRecorded) throws IOException {
         if (backups != null) {
             if (!backup.isEmpty()) {
                 backups.foundedFrom(backup);
             }
-            backups.clusters().began(cluster);
+            backups.began(cluster, isRecorded);
         }
     }
 

@@ -359,12 +359,24 @@ class TransientBackupsTest {
     void theFirstRecordOfAnEmptyStoreIsRefusedBesideBackups() throws IOException {
         String record = "murmuration-record 1\ngeneration 1\ncluster 800000000\n%send";
         byte[] empty = record.formatted("began-empty\n").getBytes(StandardCharsets.UTF_8);
+        byte[] adopted = record.formatted("").getBytes(StandardCharsets.UTF_8);
+        byte[] restored = record.formatted("began 1\n").getBytes(StandardCharsets.UTF_8);
         save(shop(9), backup(5, 0));
 
         assertThat(shop(9).swapRecord(null, empty)).isEmpty();
+        assertThat(shop(9).swapRecord(null, adopted)).isEmpty();
         assertThat(shop(9).hasRecord()).isFalse();
-        assertThat(shop(9).swapRecord(null, record.formatted("").getBytes(StandardCharsets.UTF_8)))
-                .isPresent();
+        assertThat(shop(9).swapRecord(null, restored)).isPresent();
+    }
+
+    @Test
+    void aClaimIsListedOnlyBesideItsRecord() throws IOException {
+        assertThatIOException().isThrownBy(() -> shop(9).began(5, true));
+        assertThat(shop(9).clusters().names(5)).isFalse();
+
+        recordCluster5(folder);
+        shop(9).began(5, true);
+        assertThat(shop(9).clusters().names(5)).isTrue();
     }
 
     private void recordCluster5(Path in) throws IOException {
