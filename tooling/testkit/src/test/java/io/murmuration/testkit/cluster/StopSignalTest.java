@@ -499,6 +499,32 @@ class StopSignalTest {
         assertThat(log).containsExactly("item 0", "item 1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageThatOutlastsTheSessionAndFailsRestartsNothing(boolean isChild) {
+        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
+                    log.add("starts, valid: " + Guards.leadership(context).isValid());
+                    return Behaviors.receiveMessage(_ -> {
+                        Guards.leadership(context).invalidate();
+                        throw new IllegalStateException("as the test wants");
+                    });
+                }))
+                .onFailure(SupervisorStrategy.restart());
+        ActorRef<Integer> worker = persistent(
+                !isChild
+                        ? work
+                        : Behaviors.receive((context, item) -> {
+                            context.spawnAnonymous(Coordination.guardChild(work))
+                                    .tell(item);
+                            return Behaviors.same();
+                        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsOnly("starts, valid: true");
+    }
+
     @Test
     void guardsDoNotPileUpIfASupervisorAroundThemRestartsWithinAnUnstashing() {
         List<Integer> depths = new ArrayList<>();

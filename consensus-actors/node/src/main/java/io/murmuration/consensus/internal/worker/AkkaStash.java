@@ -7,6 +7,7 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.AbstractSupervisor;
+import akka.actor.typed.internal.BehaviorImpl;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import akka.actor.typed.internal.ResumeSupervisor;
@@ -42,6 +43,7 @@ import scala.collection.Set;
 final class AkkaStash {
 
     private static final Field RESTARTING = field(RestartSupervisor.class, "restartingInProgress");
+    private static final Field INITIAL = field(RestartSupervisor.class, "initial");
     private static final Field COUNT = field(RestartSupervisor.class, "restartCount");
     private static final Field DEADLINE = field(RestartSupervisor.class, "deadline");
     private static final Field QUEUED = field(ActorCell.class, "terminatedQueued");
@@ -83,6 +85,27 @@ final class AkkaStash {
         }
     };
 
+    /** Takes the place of the behavior that a supervisor starts again. */
+    private static final class GuardedStart extends BehaviorImpl.DeferredBehavior<Object> {
+
+        private final Behavior<Object> initial;
+        private final SlotRun run;
+
+        GuardedStart(Behavior<Object> initial, SlotRun run) {
+            this.initial = initial;
+            this.run = run;
+        }
+
+        @Override
+        public Behavior<Object> apply(TypedActorContext<Object> context) {
+            if (run.leadership.isValid()) {
+                return initial;
+            }
+            run.region.expired(run);
+            return Behaviors.stopped();
+        }
+    }
+
     private AkkaStash() {}
 
     static Field field(Class<?> owner, String name) {
@@ -94,16 +117,23 @@ final class AkkaStash {
 
     /**
      * Guards the stashes that Akka keeps for an actor: those of its persistence, and that of a
-     * backoff. Akka empties each within one message, and offers no place for a check between two.
+     * backoff. Akka empties each within one message, and offers no place for a check between two. Nor
+     * does it between a failure and the {@code setup} of its restart, which is guarded here too.
      *
      * @param isHeld whether messages wait before a guard. Only the stash of effects then fills as a
      *     rule, and the others are left alone while they are empty
      */
-    static void guardStashes(ActorContext<?> actor, Leadership leadership, boolean isHeld) {
+    static void guardStashes(ActorContext<?> actor, SlotRun run, boolean isHeld) {
+        Leadership leadership = run.leadership;
         for (Behavior<?> each = actor.currentBehavior();
                 each instanceof InterceptorImpl<?, ?> outer;
                 each = outer.nestedBehavior()) {
             Object interceptor = outer.interceptor();
+            if (interceptor instanceof RestartSupervisor
+                    && read(INITIAL, interceptor) instanceof Behavior<?> initial
+                    && !(initial instanceof GuardedStart)) {
+                write(INITIAL, interceptor, new GuardedStart(initial.unsafeCast(), run));
+            }
             if (isOfPersistence(interceptor)) {
                 Way way = WAYS.get(interceptor.getClass());
                 Object state = Objects.requireNonNull(read(way.state(), interceptor));

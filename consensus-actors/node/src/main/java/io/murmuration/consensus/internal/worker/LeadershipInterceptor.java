@@ -105,7 +105,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
         run.begin(run);
         try {
-            AkkaStash.guardStashes(context.asScala(), run.leadership, false);
+            AkkaStash.guardStashes(context.asScala(), run, false);
             Behavior<Object> next = code.get();
             // The guard of a stash may have stopped it.
             return Behavior.isAlive(next) || run.leadership.isValid() ? next : expired();
