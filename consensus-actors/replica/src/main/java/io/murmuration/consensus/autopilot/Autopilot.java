@@ -2,7 +2,7 @@ package io.murmuration.consensus.autopilot;
 
 import io.murmuration.consensus.autopilot.Step.HandOver;
 import io.murmuration.consensus.autopilot.Step.Reseat;
-import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.ArbiterMark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -196,7 +196,7 @@ public final class Autopilot {
         Stream<ReplicaInfo> moved = leader.tenure().findsRecord() ? fit.stream() : Stream.empty();
         return Stream.concat(
                         fit.stream().filter(ReplicaInfo::usesArbiter),
-                        moved.filter(each -> each.tenure().arbiterMark() == NodeAdvertisement.ARBITER_FREE))
+                        moved.filter(each -> each.tenure().arbiterMark() == ArbiterMark.FREE))
                 .findFirst()
                 .orElse(null);
     }

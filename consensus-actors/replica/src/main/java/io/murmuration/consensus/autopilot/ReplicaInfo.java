@@ -1,6 +1,6 @@
 package io.murmuration.consensus.autopilot;
 
-import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.ArbiterMark;
 
 /**
  * One replica of the group as seen by its leader.
@@ -42,7 +42,7 @@ public record ReplicaInfo(
         }
 
         boolean findsRecord() {
-            return NodeAdvertisement.findsRecord(arbiterMark);
+            return ArbiterMark.findsRecord(arbiterMark);
         }
     }
 
@@ -81,12 +81,11 @@ public record ReplicaInfo(
 
     /** Returns whether both nodes have read the same record, so that either can go on alone. */
     boolean sharesArbiter(ReplicaInfo other) {
-        long difference = tenure.arbiterMark() ^ other.tenure.arbiterMark();
-        return tenure.findsRecord() && (difference & ~NodeAdvertisement.ARBITER_AWAY) == 0;
+        return ArbiterMark.haveSameRecord(tenure.arbiterMark(), other.tenure.arbiterMark());
     }
 
     boolean usesArbiter() {
-        return NodeAdvertisement.usesArbiter(tenure.arbiterMark());
+        return ArbiterMark.usesArbiter(tenure.arbiterMark());
     }
 
     boolean isAbsent() {

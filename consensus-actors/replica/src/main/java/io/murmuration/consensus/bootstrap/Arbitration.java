@@ -61,10 +61,9 @@ public final class Arbitration implements Permit {
                     + " datasource. If the record is lost, stop all instances, and start new ones with empty data"
                     + " directories";
 
-    private static final int STORE_MARKS = 0x7f;
-
-    private static final String SHARED = ": give deployments that share an arbiter different cluster names, or delete"
-            + " the record and the backups of a store that is over";
+    private static final String SHARED = ": if this cluster has begun on a missing mount, stop all its instances."
+            + " Otherwise give deployments that share an arbiter different cluster names, or delete the record and"
+            + " the backups of a store that is over";
 
     private static final String IMAGE =
             "The replica of this node has less than the record knows, as an old disk image has";
@@ -83,6 +82,7 @@ public final class Arbitration implements Permit {
     private final long process;
     private final ArbitrationEffects effects;
     private final RecordCalls calls;
+    private final Ownership ownership;
     private final Grounds grounds;
     private final Survival survival;
     private final LeadPassing leadPassing;
@@ -100,18 +100,6 @@ public final class Arbitration implements Permit {
 
     /** A backup of this node that the record does not name yet. */
     private @Nullable Saved unrecorded;
-
-    /** Whether another member has found a record in the same place, where this node finds none. */
-    private boolean othersHaveRecord;
-
-    /** The mark of the store in that record; 0 for none. */
-    private long storeOfOthers;
-
-    /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
-    private boolean isFollowed;
-
-    /** Whether the arbiter has no record, but backups that this cluster does not continue. */
-    private boolean hasOthersBackups;
 
     /** Since when this node has led in an earlier term than the record's; null if it does not. */
     private @Nullable Long behindNanos;
@@ -142,6 +130,7 @@ public final class Arbitration implements Permit {
         if (note != null && note.kind() == Kind.HELD) {
             calls.wasForming(note);
         }
+        ownership = new Ownership(settings.place(), calls);
         grounds = new Grounds(settings, calls);
         survival = new Survival(calls, effects);
         leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
@@ -209,12 +198,14 @@ public final class Arbitration implements Permit {
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem().isEmpty() ? whyNoWrite() : calls.problem();
         } else if (record == null) {
-            return hadRecord() ? MISSING : hasOthersBackups ? "it has the backups of another store" + SHARED : "";
+            return hadRecord()
+                    ? MISSING
+                    : ownership.hasOthersBackups ? "it has the backups of another store" + SHARED : "";
         }
         if (note != null) {
             return hadRecord() ? "its record has gone back to generation " + record.generation : "";
         }
-        return isFollowed && record.state == State.CLOSED
+        return ownership.isFollowed && record.state == State.CLOSED
                 ? ""
                 : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one" + SHARED;
     }
@@ -225,12 +216,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether the record as last found is of a store that this node has never been in. */
     public boolean hasForeignRecord() {
-        return calls.record() != null && !isCurrent() && note == null && !isFollowed;
-    }
-
-    /** Returns whether the arbiter belongs to another store, which no waiting changes. */
-    private boolean isTaken() {
-        return calls.isFresh() && (calls.record() == null ? hasOthersBackups && !hadRecord() : hasForeignRecord());
+        return ownership.hasForeignRecord(note, seen.cluster());
     }
 
     /** Returns whether the problem is only a call that takes long. */
@@ -245,46 +231,27 @@ public final class Arbitration implements Permit {
     }
 
     /**
-     * Returns what this node tells the others about the record. The high byte says where it is, and
-     * the low bits which it is, if the node finds it. With a lease, every member passes on that
-     * there is one. So no newcomer with a folder that is not mounted creates a second (A-11).
+     * Returns what this node tells the others about the record. With a lease, every member passes
+     * on that there is one. So no newcomer whose folder is not mounted creates a second (A-11).
      */
     public long mark() {
         ClusterRecord record = calls.record();
         if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
-            long away = problem().isEmpty() || isSlow() ? 0 : NodeAdvertisement.ARBITER_AWAY;
-            return placeMark() << 8 | away | storeMark(record);
+            long away = problem().isEmpty() || isSlow() ? 0 : ArbiterMark.AWAY;
+            return ArbiterMark.of(settings.place(), record.store) | away;
         } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && seen.hasRecord()) {
-            return NodeAdvertisement.ARBITER_FREE;
+            return ArbiterMark.FREE;
         }
-        return settings.leaseMillis() > 0 && hadRecord() ? placeMark() << 8 : 0;
+        return settings.leaseMillis() > 0 && hadRecord() ? ArbiterMark.of(settings.place()) : 0;
     }
 
-    private static long storeMark(ClusterRecord record) {
-        return 1L + Math.floorMod(record.store, STORE_MARKS);
-    }
-
-    /** Notes what the members of this node's cluster have found in the same place. */
-    private void learnFrom(NodeAdvertisement member) {
-        if (member.clusterId() == seen.cluster() && member.arbiterMark() >>> 8 == placeMark()) {
-            othersHaveRecord = true;
-            long store = member.arbiterMark() & STORE_MARKS;
-            storeOfOthers = store == 0 ? storeOfOthers : store;
-        }
-    }
-
-    private long placeMark() {
-        return 1L + Math.floorMod(settings.place(), 0xff);
-    }
-
-    /** A note counts only if it was made at this arbiter. */
     private boolean hadRecord() {
-        return (note != null && note.place() == settings.place()) || othersHaveRecord;
+        return ownership.hadRecord(note);
     }
 
     private boolean isCurrent() {
         ClusterRecord record = calls.record();
-        return record != null && record.cluster == seen.cluster() && record.state != State.CLOSED;
+        return record != null && record.isOpenFor(seen.cluster());
     }
 
     /** Returns why a person's recovery has to wait; empty if it may begin. */
@@ -360,8 +327,7 @@ public final class Arbitration implements Permit {
         if (!holdsFiles()) {
             if (situation.cluster() != seen.cluster()) {
                 note = note != null && note.cluster() == situation.cluster() ? note : null;
-                othersHaveRecord = false;
-                storeOfOthers = 0;
+                ownership.forget();
                 ClusterRecord record = calls.record();
                 if (situation.cluster() != 0 && (record == null || record.cluster != situation.cluster())) {
                     // Gossip may show a new cluster before the next read does.
@@ -370,7 +336,7 @@ public final class Arbitration implements Permit {
             }
             seen = situation;
             phase = situation.cluster() == 0 ? Phase.FOUNDING : Phase.SERVING;
-            situation.fleet().instances().forEach(each -> learnFrom(each.advertisement()));
+            ownership.learnFrom(situation);
         } else {
             seen = new Situation(seen.cluster(), List.of(), situation.fleet(), situation.survey());
         }
@@ -398,8 +364,8 @@ public final class Arbitration implements Permit {
      * @param isForeign whether it has no record, but backups that this cluster does not continue
      */
     public void beside(boolean isListed, boolean isForeign) {
-        isFollowed = isListed;
-        hasOthersBackups = isForeign;
+        ownership.isFollowed = isListed;
+        ownership.hasOthersBackups = isForeign;
     }
 
     /** The arbiter has this record, or none. */
@@ -524,7 +490,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether the next cluster finds the final backup of this one without a record. */
     public boolean needsNoRecord() {
-        return isUnrecorded() && (calls.record() == null || isFollowed);
+        return isUnrecorded() && (calls.record() == null || ownership.isFollowed);
     }
 
     /** The files with which the node has started are outdated, though no record says so. */
@@ -629,14 +595,9 @@ public final class Arbitration implements Permit {
         }
     }
 
-    /** A cluster that no record has named may be an older one beside a store of the same name. */
-    private boolean isOfOtherStore(@Nullable ClusterRecord record) {
-        if (record == null) {
-            return calls.isFresh() && hasOthersBackups && (note != null || othersHaveRecord);
-        } else if (note != null) {
-            return !isCurrent() && note.store() != record.store;
-        }
-        return isTaken() && !record.isOver(seen.cluster()) && storeOfOthers != 0 && storeOfOthers != storeMark(record);
+    private void stopBesideOtherStore() {
+        phase = Phase.STOPPED;
+        effects.stop(ownership.whyStopped(seen.cluster()));
     }
 
     /** Leaves the cluster of this node if the record names another. Returns whether it does. */
@@ -644,12 +605,8 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         long cluster = seen.cluster();
-        if (isOfOtherStore(record)) {
-            phase = Phase.STOPPED;
-            effects.stop("cluster " + Long.toHexString(cluster) + " has stopped at this node, because its arbiter has"
-                    + " the " + (record == null ? "backups" : "record") + " of another store, as when a folder is"
-                    + " mounted late, here or at the others. Nothing was deleted. Give all instances the same"
-                    + " arbiter, stop them, and start new ones with empty data directories");
+        if (ownership.isDisplaced(own, cluster)) {
+            stopBesideOtherStore();
             return true;
         } else if (record == null || isCurrent()) {
             return false;
@@ -681,7 +638,10 @@ public final class Arbitration implements Permit {
             return "";
         }
         ClusterRecord record = calls.record();
-        if (record != null && isCurrent() && !noteOf(record).equals(note)) {
+        if (ownership.isStranded(note, seen, now)) {
+            stopBesideOtherStore();
+            return "";
+        } else if (record != null && isCurrent() && !noteOf(record).equals(note)) {
             store(noteOf(record));
         }
         settleBackup(record);
@@ -723,7 +683,7 @@ public final class Arbitration implements Permit {
             testIfDue(now);
         }
         hasWorked |= hasTested && isCurrent();
-        if ((settings.leaseMillis() > 0 || isTaken()) && isUnproven()) {
+        if ((settings.leaseMillis() > 0 || ownership.isTaken(note, seen.cluster())) && isUnproven()) {
             // A rollout stops here. It would replace the instances that have a working arbiter.
             return problem().isEmpty()
                     ? "this node tests whether its arbiter takes backups"
@@ -800,9 +760,9 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         boolean isFree = record == null
-                ? calls.isKnown() && !hadRecord() && !hasOthersBackups && seesAll(store)
+                ? calls.isKnown() && !hadRecord() && !ownership.hasOthersBackups && seesAll(store)
                 // With a note, it is an older record of this store, as after a move and back.
-                : own != null || (isFollowed && (record.state == State.CLOSED || isExpired(record)));
+                : own != null || (ownership.isFollowed && (record.state == State.CLOSED || isExpired(record)));
         if (store.level() < FeatureLevel.ARBITER || !isFree) {
             return null;
         }
@@ -824,7 +784,7 @@ public final class Arbitration implements Permit {
 
     /** Looks for a ground to claim, and returns for what the node waits. */
     private String seek(long now) {
-        String why = grounds.whyNot(seen, seeds, isFollowed, now);
+        String why = grounds.whyNot(seen, seeds, ownership.isFollowed, now);
         why = why.isEmpty() ? effects.whyNotClaim(seen.store()) : why;
         ClusterRecord record = calls.record();
         boolean joins = phase == Phase.FOUNDING && seesCluster(record);
@@ -909,7 +869,7 @@ public final class Arbitration implements Permit {
         } else if (!own.version().equals(Objects.toString(calls.version(), ""))) {
             startOver("The record has changed while this node built cluster " + Long.toHexString(own.cluster()));
             return "";
-        } else if (record == null && hasOthersBackups && emptyClaim() != 0) {
+        } else if (record == null && ownership.hasOthersBackups && emptyClaim() != 0) {
             startOver("Backups have appeared while this node built the empty store " + Long.toHexString(own.cluster()));
             return "";
         } else if (claimed == null && own.kind() == Kind.UNCLAIMED_COPY) {

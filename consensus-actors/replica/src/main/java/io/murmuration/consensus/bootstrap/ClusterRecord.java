@@ -231,6 +231,11 @@ public final class ClusterRecord {
         return last == null || last.replica() == replica || lastTerm >= last.term();
     }
 
+    /** Returns whether this names a cluster that has not ended. */
+    boolean isOpenFor(long other) {
+        return other == cluster && state != State.CLOSED;
+    }
+
     /** Returns whether a cluster is known never to serve again. */
     public boolean isOver(long other) {
         return other == cluster ? state == State.CLOSED : formers.contains(other);

@@ -85,6 +85,6 @@ final class LeadPassing {
         long mark = node == null || !node.member().isLive()
                 ? 0
                 : node.advertisement().arbiterMark();
-        return NodeAdvertisement.usesArbiter(mark) || mark == NodeAdvertisement.ARBITER_FREE;
+        return ArbiterMark.usesArbiter(mark) || mark == ArbiterMark.FREE;
     }
 }

@@ -21,8 +21,7 @@ import java.util.Optional;
  * @param former the process that held the lock of its data directory until it crashed, 0 = none
  * @param kind whether it comes back after it has stopped
  * @param stage whether it stays
- * @param arbiterMark stands for the record that it has read at an arbiter, 0 = none. It is folded
- *     to 16 bits
+ * @param arbiterMark stands for the record that it has read, see {@link ArbiterMark}; 0 = none
  * @param certainty whether it knows that no other cluster has followed its own
  * @param disputes whether its cluster has a leader, and a node of it has founded another one alone
  */
@@ -49,12 +48,6 @@ public record NodeAdvertisement(
 
     /** Maximum size of the whole text in bytes. */
     public static final int TEXT_BYTES_MAX = 124;
-
-    /** The bit of a mark that says that the last call to the arbiter has failed. */
-    public static final long ARBITER_AWAY = 0x80;
-
-    /** The mark of a node whose arbiter works and has no record yet, as in a move. */
-    public static final long ARBITER_FREE = 0x80;
 
     /** Progress of a node's bootstrap. The letter is on the wire. */
     public enum State {
@@ -129,7 +122,7 @@ public record NodeAdvertisement(
     private static final String DISPUTES = "d";
 
     public NodeAdvertisement {
-        arbiterMark = arbiterMark == 0 ? 0 : Long.remainderUnsigned(arbiterMark - 1, 0xffff) + 1;
+        arbiterMark &= ArbiterMark.ALL;
         int bytes = endpoint.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > ENDPOINT_BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -221,16 +214,6 @@ public record NodeAdvertisement(
                 disputes);
     }
 
-    /** Returns false also for a mark without its low bits, which only says that there is one. */
-    public static boolean findsRecord(long arbiterMark) {
-        return (arbiterMark & (ARBITER_AWAY - 1)) != 0;
-    }
-
-    /** Returns whether the node has found the record, and its last call there has not failed. */
-    public static boolean usesArbiter(long arbiterMark) {
-        return findsRecord(arbiterMark) && (arbiterMark & ARBITER_AWAY) == 0;
-    }
-
     /** Returns a copy with that mark of the arbiter's record. */
     public NodeAdvertisement withArbiterMark(long mark) {
         return new NodeAdvertisement(
@@ -289,7 +272,7 @@ public record NodeAdvertisement(
 
     /**
      * Returns the text as published, at most {@value #TEXT_BYTES_MAX} bytes. Beside a long endpoint
-     * it leaves out the former process, and then the mark.
+     * it leaves out the details of the mark, the former process, and then the mark.
      */
     public String text() {
         String first = String.join(
@@ -303,16 +286,29 @@ public record NodeAdvertisement(
                 endpoint);
         String letters = kind.letter + stage.letter + certainty.letter + (disputes ? DISPUTES : "");
         String tail = letters.isEmpty() ? "" : ";" + letters;
-        String marked = ";" + letters + ";" + Long.toHexString(arbiterMark);
-        tail = arbiterMark != 0 && fits(first + ";" + level + ";" + marked) ? marked : tail;
+        String marked = ";" + letters + ";" + Long.toHexString(arbiterMark & ArbiterMark.SHORT);
+        boolean isMarked = arbiterMark != 0 && fits(first + ";" + level + ";" + marked);
+        tail = isMarked ? marked : tail;
+        long detail = isMarked ? arbiterMark >>> ArbiterMark.SHORT_BITS : 0;
         String whole = first + ";" + level + ";" + Long.toHexString(former) + tail;
         if (former != 0 && fits(whole)) {
-            return whole;
+            return withDetail(whole, detail);
         }
         if (!tail.isEmpty()) {
-            return first + ";" + level + ";" + tail;
+            return withDetail(first + ";" + level + ";" + tail, detail);
         }
         return level == FeatureLevel.FIRST ? first : first + ";" + level;
+    }
+
+    private static String withDetail(String text, long detail) {
+        String longer = text + ";" + Long.toHexString(detail);
+        return detail != 0 && fits(longer) ? longer : text;
+    }
+
+    private static long hexAt(List<String> fields, int index, int digits) {
+        return fields.size() > index && fields.get(index).matches("[0-9a-f]{1," + digits + "}")
+                ? Long.parseUnsignedLong(fields.get(index), 16)
+                : 0;
     }
 
     private static boolean fits(String text) {
@@ -334,7 +330,7 @@ public record NodeAdvertisement(
      * @throws IllegalArgumentException if it is none, or not of format 1
      */
     public static NodeAdvertisement parse(String text) {
-        List<String> fields = List.of(text.split(";", 12));
+        List<String> fields = List.of(text.split(";", 13));
         if (fields.size() < 7 || !fields.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("'" + text + "' is not the presence of a node, format " + FORMAT);
         }
@@ -361,14 +357,10 @@ public record NodeAdvertisement(
                         Integer.parseInt(fields.get(3)),
                         state,
                         fields.size() < 8 ? FeatureLevel.FIRST : Integer.parseInt(fields.get(7)),
-                        fields.size() > 8 && fields.get(8).matches("[0-9a-f]{1,16}")
-                                ? Long.parseUnsignedLong(fields.get(8), 16)
-                                : 0,
+                        hexAt(fields, 8, 16),
                         kind,
                         stage,
-                        fields.size() > 10 && fields.get(10).matches("[0-9a-f]{1,4}")
-                                ? Long.parseLong(fields.get(10), 16)
-                                : 0,
+                        hexAt(fields, 10, 4) | hexAt(fields, 11, 8) << ArbiterMark.SHORT_BITS,
                         certainty,
                         letters.contains(DISPUTES));
             }

@@ -28,7 +28,7 @@ public record Situation(long cluster, List<ReplicaFacts> replicas, Fleet fleet, 
     boolean hasRecord() {
         return fleet.instances().stream()
                 .map(Fleet.Instance::advertisement)
-                .anyMatch(each -> each.clusterId() == cluster && NodeAdvertisement.findsRecord(each.arbiterMark()));
+                .anyMatch(each -> each.clusterId() == cluster && ArbiterMark.findsRecord(each.arbiterMark()));
     }
 
     long lastIndex() {

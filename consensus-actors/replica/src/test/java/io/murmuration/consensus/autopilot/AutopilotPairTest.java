@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.autopilot.ReplicaInfo.Tenure;
 import io.murmuration.consensus.autopilot.Step.HandOver;
 import io.murmuration.consensus.autopilot.Step.Reseat;
-import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.ArbiterMark;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AutopilotPairTest {
 
     private static final long MARK = 5;
-    private static final long AWAY = MARK | NodeAdvertisement.ARBITER_AWAY;
+    private static final long AWAY = MARK | ArbiterMark.AWAY;
 
     @Test
     void twoInstancesBecomeTwoVotersOnlyWithTheSameMark() {
@@ -49,7 +49,7 @@ class AutopilotPairTest {
 
     @Test
     void onlyALeaderWhoseArbiterIsAwayGivesAVoteToAReplicaAtANewOne() {
-        ReplicaInfo moved = learner(2, NodeAdvertisement.ARBITER_FREE);
+        ReplicaInfo moved = learner(2, ArbiterMark.FREE);
 
         assertThat(decide(3, voter(1, AWAY), moved).step()).isEqualTo(new Reseat(2, 0, 0));
         assertThat(decide(3, voter(1, AWAY), moved, learner(3, MARK)).step()).isEqualTo(new Reseat(3, 0, 0));

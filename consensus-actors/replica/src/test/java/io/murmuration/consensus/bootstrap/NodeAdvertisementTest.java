@@ -43,7 +43,25 @@ class NodeAdvertisementTest {
         assertThat(own.text()).isEqualTo("1;i;v;3;c;d;a:1;16;;t;ab");
         assertThat(own.after(0xf).text()).isEqualTo("1;i;v;3;c;d;a:1;16;f;t;ab");
         assertThat(NodeAdvertisement.parse(own.text() + ";of a newer release")).isEqualTo(own);
-        assertThat(own.withArbiterMark(Long.MIN_VALUE).arbiterMark()).isBetween(1L, 0xffffL);
+        assertThat(own.withArbiterMark(0x1234_5678_00abL).text()).isEqualTo("1;i;v;3;c;d;a:1;16;;t;ab;12345678");
+    }
+
+    @Test
+    void arbitersWhoseShortHashesAreEqualDifferByTheirDetails() {
+        long mark = ArbiterMark.of(99, 5);
+        for (int bytes = 1; bytes <= 71; bytes++) {
+            String text = new NodeAdvertisement("x".repeat(bytes), -1, -1, true, 3, State.INITIALISED, 16)
+                    .as(NodeAdvertisement.Kind.TRANSIENT)
+                    .withArbiterMark(mark | 0xf000_0000_0000L)
+                    .text();
+            long heard = NodeAdvertisement.parse(text).arbiterMark() & ~0xf000_0000_0000L;
+
+            assertThat(ArbiterMark.haveSameRecord(heard, mark)).isTrue();
+            assertThat(ArbiterMark.haveSamePlace(heard, ArbiterMark.of(99 + 255)))
+                    .isEqualTo(bytes > 62);
+            assertThat(ArbiterMark.haveSameRecord(heard, ArbiterMark.of(99, 5 + 127)))
+                    .isEqualTo(bytes > 62);
+        }
     }
 
     @Test

@@ -858,6 +858,25 @@ class ArbiterTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplicaWithoutALeaderBesideAnotherStoreKeepsNoNewInstanceFromThat(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Instance> misled = platform.start(1, elsewhere(leased));
+            platform.launch(1, "");
+            platform.pass(A_WHILE);
+
+            platform.crash(misled);
+            Instance next = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE.multipliedBy(6));
+
+            assertThat(read(platform, next)).isEqualTo("real");
+        }
+    }
+
     @Test
     void onlyAChangeOrALostBackupIsWrittenAndTheNewestStillCountsAsNew() throws IOException {
         Duration minutes = Duration.ofSeconds(130);

@@ -1,0 +1,115 @@
+package io.murmuration.consensus.bootstrap;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node's arbiter is that of its own store (A-11). The evidence is the node's
+ * note, the marks of the other members, and what lies beside the record.
+ */
+final class Ownership {
+
+    /** An election takes far less. */
+    private static final long STRANDED_NANOS = 30 * RecordCalls.SECOND;
+
+    private final int place;
+    private final RecordCalls calls;
+
+    /** The mark of another member that has found a record in the same place; 0 for none. */
+    private long othersMark;
+
+    /** Since when this replica has had no leader, and the arbiter of another store; else null. */
+    private @Nullable Long strandedNanos;
+
+    /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
+    boolean isFollowed;
+
+    /** Whether the arbiter has no record, but backups that this cluster does not continue. */
+    boolean hasOthersBackups;
+
+    /** @param place a hash of where the arbiter is */
+    Ownership(int place, RecordCalls calls) {
+        this.place = place;
+        this.calls = calls;
+    }
+
+    /** The node has entered another cluster, or left its own. */
+    void forget() {
+        othersMark = 0;
+        strandedNanos = null;
+    }
+
+    /** Notes what the members of this node's cluster have found in the same place. */
+    void learnFrom(Situation seen) {
+        for (Fleet.Instance each : seen.fleet().instances()) {
+            long mark = each.advertisement().arbiterMark();
+            if (each.advertisement().clusterId() == seen.cluster()
+                    && ArbiterMark.haveSamePlace(mark, ArbiterMark.of(place))
+                    && (othersMark == 0 || ArbiterMark.findsRecord(mark))) {
+                othersMark = mark;
+            }
+        }
+    }
+
+    /** A note counts only if it was made at this arbiter. */
+    boolean hadRecord(@Nullable GenerationNote note) {
+        return (note != null && note.place() == place) || othersMark != 0;
+    }
+
+    /** Returns whether the record as last found is of a store that this node has never been in. */
+    boolean hasForeignRecord(@Nullable GenerationNote note, long cluster) {
+        ClusterRecord record = calls.record();
+        return record != null && !record.isOpenFor(cluster) && note == null && !isFollowed;
+    }
+
+    /** Returns whether the arbiter belongs to another store, which no waiting changes. */
+    boolean isTaken(@Nullable GenerationNote note, long cluster) {
+        return calls.isFresh()
+                && (calls.record() == null ? hasOthersBackups && !hadRecord(note) : hasForeignRecord(note, cluster));
+    }
+
+    /**
+     * Returns whether another store has come in the place of this cluster's record. A cluster that
+     * has never had one may be an older one beside a store of the same name, and goes on.
+     */
+    boolean isDisplaced(@Nullable GenerationNote note, long cluster) {
+        ClusterRecord record = calls.record();
+        if (record == null) {
+            return calls.isFresh() && hasOthersBackups && (note != null || othersMark != 0);
+        } else if (note != null) {
+            return !record.isOpenFor(cluster) && note.store() != record.store;
+        }
+        return isTaken(null, cluster)
+                && !record.isOver(cluster)
+                && ArbiterMark.findsRecord(othersMark)
+                && !isFoundByOthers();
+    }
+
+    /**
+     * Returns whether a cluster beside another store has long been without a leader. No claim or
+     * recovery can continue it, and new instances would join it.
+     */
+    boolean isStranded(@Nullable GenerationNote note, Situation seen, long now) {
+        boolean isCutOff = isTaken(note, seen.cluster())
+                && !isFoundByOthers()
+                && seen.store() != null
+                && !seen.hearsLeader()
+                && !Grounds.hasOlder(seen.fleet());
+        strandedNanos = isCutOff ? Objects.requireNonNullElse(strandedNanos, now) : null;
+        return strandedNanos != null && now - strandedNanos >= STRANDED_NANOS;
+    }
+
+    /** A record of the same store that names another cluster may come from a copy that lags. */
+    private boolean isFoundByOthers() {
+        ClusterRecord record = calls.record();
+        return record != null && ArbiterMark.haveSameRecord(othersMark, ArbiterMark.of(place, record.store));
+    }
+
+    /** Returns why a node stops that is displaced or stranded. */
+    String whyStopped(long cluster) {
+        return "cluster " + Long.toHexString(cluster) + " has stopped at this node, because its arbiter has the "
+                + (calls.record() == null ? "backups" : "record") + " of another store, as when a folder is mounted"
+                + " late, here or at the others. Nothing was deleted. Give all instances the same arbiter, stop them,"
+                + " and start new ones with empty data directories";
+    }
+}
