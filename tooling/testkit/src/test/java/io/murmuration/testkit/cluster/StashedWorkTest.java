@@ -440,12 +440,15 @@ class StashedWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aPersistentActorThatWouldResumeWithinAWriteFailsInstead(boolean isChild) {
-        behavior = _ -> !isChild
+    @ValueSource(strings = {"entity", "child", "supervisor around the guard"})
+    void aPersistentActorThatWouldResumeWithinAWriteFailsInstead(String form) {
+        behavior = _ -> form.equals("entity")
                 ? resuming(new Child())
                 : Behaviors.setup(context -> {
-                    ActorRef<String> child = context.spawnAnonymous(Coordination.guardChild(resuming(new Child())));
+                    ActorRef<String> child = context.spawnAnonymous(
+                            form.equals("child")
+                                    ? Coordination.guardChild(resuming(new Child()))
+                                    : resuming(Coordination.guardChild(new Child())));
                     context.watch(child);
                     return Behaviors.receiveMessage(command -> {
                         child.tell(command);

@@ -526,6 +526,54 @@ class StopSignalTest {
     }
 
     @Test
+    void aSupervisorThatGetsAStashRestartsNothingAfterTheSession() {
+        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
+                    log.add("starts, valid: " + Guards.leadership(context).isValid());
+                    return Behaviors.receiveMessage(_ -> {
+                        Guards.leadership(context).invalidate();
+                        throw new IllegalStateException("as the test wants");
+                    });
+                }))
+                .onFailure(SupervisorStrategy.restart());
+
+        persistent(Behaviors.withStash(
+                        1,
+                        stash -> Behaviors.receiveMessage(item -> {
+                            stash.stash(item);
+                            return Guards.unstashAll(stash, work);
+                        })))
+                .tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("starts, valid: true");
+    }
+
+    @Test
+    void aChildKeepsItsGuardIfARestartTakesAnInnerOneAway() {
+        Behavior<Integer> failing = Behaviors.receiveMessage(_ -> {
+            throw new IllegalStateException("as the test wants");
+        });
+        Behavior<Integer> first = Behaviors.receive((context, item) -> {
+            log.add("item " + item);
+            if (item == 2) {
+                Guards.leadership(context).invalidate();
+            }
+            return item == 0 ? Coordination.guardChild(failing) : Behaviors.same();
+        });
+        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> child = context.spawnAnonymous(
+                    Coordination.guardChild(Behaviors.supervise(first).onFailure(SupervisorStrategy.restart())));
+            List.of(0, 1, 2, 3).forEach(child::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 0", "item 2");
+    }
+
+    @Test
     void guardsDoNotPileUpIfASupervisorAroundThemRestartsWithinAnUnstashing() {
         List<Integer> depths = new ArrayList<>();
         Behavior<Integer> failing = Behaviors.withStash(

@@ -12,7 +12,6 @@ import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import akka.actor.typed.internal.ResumeSupervisor;
 import akka.actor.typed.internal.StashBufferImpl;
-import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.internal.adapter.ActorAdapter;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
@@ -54,24 +53,21 @@ final class AkkaStash {
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
-    /** Akka stashes these like commands: the events of other replicas, and its public values. */
-    private static final Pattern LIKE_COMMANDS = Pattern.compile(
-            "[.$](ReplicatedEventEnvelope|PublishedEventImpl|PersistentImpl|SnapshotMetadata|SelectedSnapshot)$");
+    /** The events of other replicas are internal too, but Akka stashes them like commands. */
+    private static final Pattern OWN_NAME = Pattern.compile(Pattern.quote(PERSISTENCE)
+            + "(\\w+(Protocol|Permitter)\\$.*|\\w+(Success|Failure)|typed\\.(state\\.)?internal\\..*)"
+            + "(?<!ReplicatedEventEnvelope|PublishedEventImpl)");
 
-    /** Its other packages, such as that of queries, have messages of the application. */
     private static final ClassValue<Boolean> OWN = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            String name = type.getName();
-            return name.startsWith(PERSISTENCE)
-                    && !LIKE_COMMANDS.matcher(name).find()
-                    && (name.lastIndexOf('.') < PERSISTENCE.length()
-                            || (name.startsWith("typed.", PERSISTENCE.length()) && name.contains(".internal.")));
+            return OWN_NAME.matcher(type.getName()).matches();
         }
     };
 
+    /** Akka's own supervisor takes the other failures of a write. */
     private static final Pattern ENDED_WRITE =
-            Pattern.compile("(SaveSnapshot(Success|Failure)|\\$(Upsert|Delete)Success\\$)$");
+            Pattern.compile("(SaveSnapshot(Success|Failure)|WriteMessageRejected|\\$(Upsert|Delete)Success\\$)$");
 
     /** The fields that lead from the interceptor of a persistent actor to its stashes. */
     private record Way(Field state, Field ofEffects, Field ofWrites) {}
@@ -89,20 +85,16 @@ final class AkkaStash {
     private static final class GuardedStart extends BehaviorImpl.DeferredBehavior<Object> {
 
         private final Behavior<Object> initial;
-        private final SlotRun run;
+        private final Leadership leadership;
 
-        GuardedStart(Behavior<Object> initial, SlotRun run) {
+        GuardedStart(Behavior<Object> initial, Leadership leadership) {
             this.initial = initial;
-            this.run = run;
+            this.leadership = leadership;
         }
 
         @Override
         public Behavior<Object> apply(TypedActorContext<Object> context) {
-            if (run.leadership.isValid()) {
-                return initial;
-            }
-            run.region.expired(run);
-            return Behaviors.stopped();
+            return leadership.isValid() ? initial : Behaviors.stopped();
         }
     }
 
@@ -123,16 +115,13 @@ final class AkkaStash {
      * @param isHeld whether messages wait before a guard. Only the stash of effects then fills as a
      *     rule, and the others are left alone while they are empty
      */
-    static void guardStashes(ActorContext<?> actor, SlotRun run, boolean isHeld) {
-        Leadership leadership = run.leadership;
+    static void guardStashes(ActorContext<?> actor, Leadership leadership, boolean isHeld) {
         for (Behavior<?> each = actor.currentBehavior();
                 each instanceof InterceptorImpl<?, ?> outer;
                 each = outer.nestedBehavior()) {
             Object interceptor = outer.interceptor();
-            if (interceptor instanceof RestartSupervisor
-                    && read(INITIAL, interceptor) instanceof Behavior<?> initial
-                    && !(initial instanceof GuardedStart)) {
-                write(INITIAL, interceptor, new GuardedStart(initial.unsafeCast(), run));
+            if (interceptor instanceof EntityGuard || interceptor instanceof LeadershipInterceptor) {
+                guardRestarts(outer.nestedBehavior(), leadership);
             }
             if (isOfPersistence(interceptor)) {
                 Way way = WAYS.get(interceptor.getClass());
@@ -152,8 +141,19 @@ final class AkkaStash {
         }
     }
 
+    /** Lets the supervisors within a behavior begin no {@code setup} after the session. */
+    static void guardRestarts(Behavior<?> behavior, Leadership leadership) {
+        for (Behavior<?> each = behavior; each instanceof InterceptorImpl<?, ?> outer; each = outer.nestedBehavior()) {
+            if (outer.interceptor() instanceof RestartSupervisor<?, ?> supervisor
+                    && read(INITIAL, supervisor) instanceof Behavior<?> initial
+                    && !(initial instanceof GuardedStart)) {
+                write(INITIAL, supervisor, new GuardedStart(initial.unsafeCast(), leadership));
+            }
+        }
+    }
+
     /** Returns whether the supervisor for this failure resumes. That has then logged it. */
-    static boolean resumes(ActorContext<?> actor, UnstashException<?> failure) {
+    static boolean resumes(ActorContext<?> actor, Throwable failure) {
         AbstractSupervisor<?, ?> nearest = null;
         for (Behavior<?> each = actor.currentBehavior();
                 each instanceof InterceptorImpl<?, ?> outer;
@@ -171,21 +171,22 @@ final class AkkaStash {
     }
 
     /**
-     * Fails a persistent actor that has resumed where it would never take a command again: at the
-     * end of a write, for which it goes on waiting, or in a stash, without its interceptor.
+     * Returns whether a persistent actor has resumed where it would never take a command again: at
+     * the end of a write or a recovery, which it goes on waiting for, or without its interceptor.
      */
     @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
-    static void failIfStranded(Behavior<?> before, Object message, Behavior<?> next) {
+    static boolean isStranded(Behavior<?> before, Object message, Behavior<?> next) {
         if (!mayResume(before)) {
-            return;
+            return false;
         }
         Behavior<?> state = innermost(before);
         boolean stays = next == Behaviors.same() || innermost(next) == state;
-        if (stays && isOwn(message) && isWriting(before) && endsWrite(message, state)) {
-            throw new IllegalStateException("a persistent actor cannot resume after a failure at the end of a write");
-        } else if (isOwn(innermost(next)) && state(next).endsWith(HANDLING) && !isPersistent(next)) {
-            throw new IllegalStateException("a persistent actor cannot resume after this failure in a stash");
-        }
+        return (stays && isOwn(message) && !isInBackoff(before) && endsWait(message, state))
+                || (isOwn(innermost(next)) && state(next).endsWith(HANDLING) && !isPersistent(next));
+    }
+
+    static IllegalStateException stranded() {
+        return new IllegalStateException("a persistent actor cannot resume after this failure");
     }
 
     private static boolean mayResume(Behavior<?> behavior) {
@@ -193,13 +194,15 @@ final class AkkaStash {
                 && (outer.interceptor() instanceof ResumeSupervisor || mayResume(outer.nestedBehavior()));
     }
 
-    private static boolean endsWrite(Object message, Behavior<?> state) {
+    private static boolean endsWait(Object message, Behavior<?> state) {
         String name = message.getClass().getName();
         if (name.endsWith("$WriteMessageSuccess") && state(state).endsWith("$PersistingEvents")) {
             Object written = read(field(state.getClass(), "eventCounter"), state);
             return Objects.equals(written, read(field(state.getClass(), "numberOfEvents"), state));
         }
-        return isFailedWrite(message) || ENDED_WRITE.matcher(name).find();
+        return state(state).endsWith(".Recovering")
+                ? name.endsWith("$GetSuccess")
+                : isWriteState(state(state)) && ENDED_WRITE.matcher(name).find();
     }
 
     /** Does what a persistent actor in this state does at the end of a command. */
@@ -230,7 +233,10 @@ final class AkkaStash {
         if (!isPersistent(behavior) || isInBackoff(behavior)) {
             return false;
         }
-        String state = state(behavior);
+        return isWriteState(state(behavior));
+    }
+
+    private static boolean isWriteState(String state) {
         return state.contains("$Persisting") || state.endsWith("$StoringSnapshot");
     }
 

@@ -446,7 +446,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Only the region sends deliveries, and STOP is a marker.
     private Behavior<Object> receive(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        AkkaStash.guardStashes(context.asScala(), run, true);
+        AkkaStash.guardStashes(context.asScala(), run.leadership, true);
         if (message instanceof Delivery<?> delivery) {
             return handle(context, (Delivery<EntityMessage>) delivery, target);
         } else if (message == StopSignal.STOP) {
@@ -485,7 +485,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     default -> target.apply(context, message);
                 },
                 context);
-        AkkaStash.failIfStranded(context.asScala().currentBehavior(), message, next);
+        if (AkkaStash.isStranded(context.asScala().currentBehavior(), message, next)) {
+            throw AkkaStash.stranded();
+        }
         if (took != null) {
             took.accept(next);
         }
@@ -653,7 +655,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     successor.drop();
                 }
             }
-            AkkaStash.guardStashes(context.asScala(), run, true);
+            AkkaStash.guardStashes(context.asScala(), run.leadership, true);
             Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             took.accept(next);

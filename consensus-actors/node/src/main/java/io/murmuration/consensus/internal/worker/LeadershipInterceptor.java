@@ -6,6 +6,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.BehaviorImpl;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
@@ -25,6 +26,9 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     private final SlotRun run;
     private final BusyThreads busy;
     private boolean hasDropped;
+
+    /** Whether a supervisor around it has restarted the actor. */
+    private boolean isReplaced;
 
     private LeadershipInterceptor(SlotRun run) {
         super(Object.class);
@@ -51,11 +55,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (run.leadership.isValid()) {
             busy.enter();
-            return run(context, () -> {
-                Behavior<Object> next = target.apply(context, message);
-                AkkaStash.failIfStranded(context.asScala().currentBehavior(), message, next);
-                return next;
-            });
+            return run(context, () -> pass(context, message, target));
         } else if (AkkaStash.isOwn(message)) {
             return expired();
         }
@@ -68,10 +68,28 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         return Behaviors.same();
     }
 
-    /** A restart within an unstashing to {@code same} puts a new guard inside the former one. */
+    /** A stranded child fails without an exception, which a supervisor around it would resume. */
+    private static Behavior<Object> pass(
+            TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        Behavior<Object> before = context.asScala().currentBehavior();
+        try {
+            Behavior<Object> next = target.apply(context, message);
+            return AkkaStash.isStranded(before, message, next) ? BehaviorImpl.failed(AkkaStash.stranded()) : next;
+        } catch (Exception e) {
+            if (AkkaStash.isStranded(before, message, Behaviors.same()) && AkkaStash.resumes(context.asScala(), e)) {
+                return BehaviorImpl.failed(AkkaStash.stranded());
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * A restart within an unstashing to {@code same} puts a new guard inside the former one. Any
+     * other inner guard may go with a restart, so this one stays.
+     */
     @Override
     public boolean isSame(BehaviorInterceptor<Object, Object> other) {
-        return ((Object) other) instanceof LeadershipInterceptor guard && guard.run.equals(run);
+        return equals(other) || (isReplaced && ((Object) other) instanceof LeadershipInterceptor);
     }
 
     /** The end of a backoff is a signal too, with which Akka runs the setup and its stash. */
@@ -94,6 +112,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         if (beginsWork(signal) && !run.leadership.isValid()) {
             return expired();
         }
+        isReplaced |= signal instanceof PreRestart;
         busy.enter(signal);
         return run(context, () -> target.apply(context, signal));
     }
@@ -105,7 +124,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
         run.begin(run);
         try {
-            AkkaStash.guardStashes(context.asScala(), run, false);
+            AkkaStash.guardStashes(context.asScala(), run.leadership, false);
             Behavior<Object> next = code.get();
             // The guard of a stash may have stopped it.
             return Behavior.isAlive(next) || run.leadership.isValid() ? next : expired();

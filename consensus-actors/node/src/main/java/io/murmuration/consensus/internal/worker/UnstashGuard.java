@@ -121,6 +121,8 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     private Behavior<Object> note(Behavior<Object> next) {
         current = next == Behaviors.same() || Behavior.isUnhandled(next) ? current : next;
+        // The guard around the actor sees a new supervisor only after the unstashing.
+        AkkaStash.guardRestarts(next, leadership);
         return next;
     }
 
