@@ -52,6 +52,8 @@ public final class Arbitration implements Permit {
         CLAIMING,
         /** It was the last voter, and closes the record. */
         CLOSING,
+        /** It has found another store in its arbiter, and takes no part until its own is back. */
+        DISPLACED,
         STOPPED
     }
 
@@ -195,7 +197,9 @@ public final class Arbitration implements Permit {
     /** Returns what an operator has to mend; empty if the arbiter works for this cluster. */
     public String problem() {
         ClusterRecord record = calls.record();
-        if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
+        if (phase == Phase.DISPLACED) {
+            return "it has another store";
+        } else if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem().isEmpty() ? whyNoWrite() : calls.problem();
         } else if (record == null) {
             return hadRecord()
@@ -216,7 +220,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether the record as last found is of a store that this node has never been in. */
     public boolean hasForeignRecord() {
-        return ownership.hasForeignRecord(note, seen.cluster());
+        return phase == Phase.DISPLACED || ownership.hasForeignRecord(note, seen.cluster());
     }
 
     /** Returns whether the problem is only a call that takes long. */
@@ -281,6 +285,8 @@ public final class Arbitration implements Permit {
             return intruding;
         } else if (isPermitted) {
             return "";
+        } else if (ownership.isBesideOtherStore(note, seen)) {
+            return "the store pauses, as the arbiter of this node does not work: " + problem();
         }
         boolean isLeased = settings.leaseMillis() > 0 || (record != null && record.leaseMillis > 0);
         if ((isUnrecorded() && !calls.isStale(2 * RENEW_NANOS, now)) || (!isLeased && calls.isExcused(now))) {
@@ -550,6 +556,10 @@ public final class Arbitration implements Permit {
     }
 
     private void proceed(long now) {
+        if (phase == Phase.DISPLACED && ownership.isBack(note, seen.cluster())) {
+            phase = Phase.STARTING;
+            effects.resume();
+        }
         if (phase == Phase.STARTING) {
             start();
         }
@@ -561,7 +571,7 @@ public final class Arbitration implements Permit {
             case BUILDING -> "this node founds a cluster";
             case CLAIMING -> claim(now);
             case CLOSING -> closeRecord(now);
-            case STOPPED -> "";
+            case DISPLACED, STOPPED -> "";
         };
         if (phase != Phase.STOPPED && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
             calls.read(now);
@@ -596,7 +606,10 @@ public final class Arbitration implements Permit {
     }
 
     private void stopBesideOtherStore() {
-        phase = Phase.STOPPED;
+        phase = Phase.DISPLACED;
+        renewal = null;
+        behindNanos = null;
+        ownership.forget();
         effects.stop(ownership.whyStopped(seen.cluster()));
     }
 

@@ -244,8 +244,9 @@ final class Grounds {
             long other = each.advertisement().clusterId();
             if (record != null && other != seen.cluster() && each.holds(other) && !record.isOver(other)) {
                 return "this node has founded its cluster while " + each.name() + " was silent, which runs cluster "
-                        + Long.toHexString(other) + " without this arbiter: stop the new instances, and delete the"
-                        + " record and the backups in their arbiter";
+                        + Long.toHexString(other) + " without this arbiter: if that one lacks its mount, stop its"
+                        + " instances. If it has the real store, stop the new instances, and delete the record and the"
+                        + " backups in their arbiter";
             }
         }
         return "";

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.bootstrap;
 
+import io.murmuration.consensus.group.ReplicaFacts;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class Ownership {
     /** The mark of another member that has found a record in the same place; 0 for none. */
     private long othersMark;
 
-    /** Since when this replica has had no leader, and the arbiter of another store; else null. */
+    /** Since when this replica has had no other leader, and the arbiter of another store; else null. */
     private @Nullable Long strandedNanos;
 
     /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
@@ -86,15 +87,20 @@ final class Ownership {
     }
 
     /**
-     * Returns whether a cluster beside another store has long been without a leader. No claim or
-     * recovery can continue it, and new instances would join it.
+     * Returns whether this node must not lead, as its cluster may have begun on a missing mount. A
+     * cluster with nodes of milestone 4 cannot have, and goes on as it did.
+     */
+    boolean isBesideOtherStore(@Nullable GenerationNote note, Situation seen) {
+        return isTaken(note, seen.cluster()) && !isFoundByOthers() && !Grounds.hasOlder(seen.fleet());
+    }
+
+    /**
+     * Returns whether such a replica has long had no other leader. No claim or recovery can
+     * continue its cluster, and new instances would join that.
      */
     boolean isStranded(@Nullable GenerationNote note, Situation seen, long now) {
-        boolean isCutOff = isTaken(note, seen.cluster())
-                && !isFoundByOthers()
-                && seen.store() != null
-                && !seen.hearsLeader()
-                && !Grounds.hasOlder(seen.fleet());
+        ReplicaFacts store = seen.store();
+        boolean isCutOff = isBesideOtherStore(note, seen) && store != null && (store.leads() || !store.hearsLeader());
         strandedNanos = isCutOff ? Objects.requireNonNullElse(strandedNanos, now) : null;
         return strandedNanos != null && now - strandedNanos >= STRANDED_NANOS;
     }
@@ -105,11 +111,19 @@ final class Ownership {
         return record != null && ArbiterMark.haveSameRecord(othersMark, ArbiterMark.of(place, record.store));
     }
 
+    /** Returns whether the arbiter has this node's store again, as after an outage of a mount. */
+    boolean isBack(@Nullable GenerationNote note, long cluster) {
+        ClusterRecord record = calls.record();
+        return record != null
+                && (note == null ? record.isOpenFor(cluster) || record.isOver(cluster) : note.store() == record.store);
+    }
+
     /** Returns why a node stops that is displaced or stranded. */
     String whyStopped(long cluster) {
         return "cluster " + Long.toHexString(cluster) + " has stopped at this node, because its arbiter has the "
-                + (calls.record() == null ? "backups" : "record") + " of another store, as when a folder is mounted"
-                + " late, here or at the others. Nothing was deleted. Give all instances the same arbiter, stop them,"
-                + " and start new ones with empty data directories";
+                + (calls.record() == null ? "backups" : "record") + " of another store. Nothing was deleted. If the"
+                + " volume is away, mount it, and this node goes on. If the setting is wrong, correct it, and keep the"
+                + " files. If the cluster has begun on a missing mount, stop all its instances, and start new ones"
+                + " with empty data directories";
     }
 }

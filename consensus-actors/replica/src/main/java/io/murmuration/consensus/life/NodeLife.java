@@ -622,7 +622,7 @@ public final class NodeLife {
         process.failed(failure);
     }
 
-    private void beginAgain() {
+    void beginAgain() {
         if (order == Order.STAY) {
             failure = "";
             stopReplicas(() -> {});

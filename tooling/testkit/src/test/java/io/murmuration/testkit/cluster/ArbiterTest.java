@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.ClusterRecovery;
-import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Session;
@@ -452,6 +451,7 @@ class ArbiterTest {
             put(platform, "former");
             platform.stop(platform.running);
             platform.start(1, elsewhere(leased));
+            put(platform, "real");
 
             Instance moved = platform.launch(1, "").get(0);
             platform.pass(A_WHILE);
@@ -459,7 +459,10 @@ class ArbiterTest {
 
             platform.stop(platform.running.subList(0, 1));
             platform.pass(A_WHILE.multipliedBy(3));
-            assertThat(moved.waiting).contains("its record names cluster");
+            assertThat(writes(platform, moved, "beside")).isFalse();
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1, elsewhere(leased)).get(0)))
+                    .isEqualTo("real");
         }
     }
 
@@ -788,92 +791,6 @@ class ArbiterTest {
 
             platform.await(first.joined);
             assertThat(writes(platform, first, "first")).isTrue();
-        }
-    }
-
-    @Test
-    void aFolderThatIsMountedLateKeepsItsBackupsAndStopsTheEmptyCluster() throws IOException {
-        try (Platform platform = platform(false, "expect = 1\nbackup { every = 1 s, keep = 2 }")) {
-            platform.start(1);
-            put(platform, "real");
-            platform.stop(platform.running);
-            List<Path> real = backups();
-            mount(Files.createDirectory(top.resolve("covered")));
-            Instance empty = platform.start(1).get(0);
-            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
-            empty.coordination.listen(told::add, Runnable::run);
-
-            mount(folder);
-            platform.pass(A_WHILE);
-
-            assertThat(backups()).containsAll(real);
-            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
-            platform.stop(platform.running);
-            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
-        }
-    }
-
-    @Test
-    void aFolderWithOnlyAnImportThatIsMountedLateGetsNoBackupOfTheEmptyStore() throws IOException {
-        try (Platform platform = platform(false, "expect = 1\nbackup.every = 1 s")) {
-            platform.start(1);
-            put(platform, "real");
-            platform.stop(platform.running);
-            Path last = backups().stream().max(Path::compareTo).orElseThrow();
-            String prefix = String.valueOf(last.getFileName()).split("\\.", 2)[0];
-            Path volume = Files.createDirectory(top.resolve("volume"));
-            Files.copy(last, volume.resolve(prefix + ".import.backup"));
-            mount(Files.createDirectory(top.resolve("covered")));
-            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
-            platform.start(1).get(0).coordination.listen(told::add, Runnable::run);
-            put(platform, "empty");
-
-            mount(volume);
-            platform.pass(A_WHILE);
-            assertThat(told).anyMatch(each -> each.toString().contains("the backups of another store"));
-            platform.stop(platform.running);
-
-            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anInstanceThatFindsTheRecordOfAnotherStoreAddsNoBackupToIt(boolean leased) throws IOException {
-        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 s")) {
-            platform.start(1);
-            put(platform, "real");
-            platform.stop(platform.running);
-            List<Path> real = backups();
-            List<Instance> misled = platform.start(1, elsewhere(leased));
-            platform.launch(1, "");
-            platform.pass(A_WHILE);
-
-            platform.stop(misled);
-            platform.pass(A_WHILE);
-            platform.stop(platform.running);
-
-            assertThat(backups()).containsExactlyInAnyOrderElementsOf(real);
-            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aReplicaWithoutALeaderBesideAnotherStoreKeepsNoNewInstanceFromThat(boolean leased) {
-        try (Platform platform = platform(leased, "expect = 1")) {
-            platform.start(1);
-            put(platform, "real");
-            platform.stop(platform.running);
-            List<Instance> misled = platform.start(1, elsewhere(leased));
-            platform.launch(1, "");
-            platform.pass(A_WHILE);
-
-            platform.crash(misled);
-            Instance next = platform.launch(1, "").get(0);
-            platform.pass(A_WHILE.multipliedBy(6));
-
-            assertThat(read(platform, next)).isEqualTo("real");
         }
     }
 

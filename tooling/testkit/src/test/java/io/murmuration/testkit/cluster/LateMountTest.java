@@ -1,0 +1,196 @@
+package io.murmuration.testkit.cluster;
+
+import static io.murmuration.testkit.cluster.ArbiterTest.put;
+import static io.murmuration.testkit.cluster.ArbiterTest.read;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Instances that start on an empty mount point found a store that must not harm the real one. */
+@Tag("cluster")
+@Tag("slow")
+class LateMountTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path top;
+
+    private Path folder;
+
+    /** The instances reach the folder through this link, which a test can break. */
+    private Path mount;
+
+    @BeforeEach
+    void mountFolder() throws IOException {
+        folder = Files.createDirectory(top.resolve("folder"));
+        mount = Files.createSymbolicLink(top.resolve("mount"), folder);
+    }
+
+    private Platform platform(boolean leased, String more) {
+        return new Platform(
+                "transient = on\n" + (leased ? "arbiter.url" : "backup.dir") + " = \"" + mount + "\"\n" + more);
+    }
+
+    private void mount(Path target) throws IOException {
+        Files.delete(mount);
+        Files.createSymbolicLink(mount, target);
+    }
+
+    private String elsewhere(boolean leased) {
+        Path other = top.resolve("other");
+        return "murmuration.consensus." + (leased ? "arbiter.url" : "backup.dir") + " = \"" + other + "\"";
+    }
+
+    private List<Path> backups() throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(file -> file.toString().endsWith(".backup")).toList();
+        }
+    }
+
+    @Test
+    void aFolderThatIsMountedLateKeepsItsBackupsAndStopsTheEmptyCluster() throws IOException {
+        try (Platform platform = platform(false, "expect = 1\nbackup { every = 1 s, keep = 2 }")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Path> real = backups();
+            mount(Files.createDirectory(top.resolve("covered")));
+            Instance empty = platform.start(1).get(0);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            empty.coordination.listen(told::add, Runnable::run);
+
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(backups()).containsAll(real);
+            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aFolderWithOnlyAnImportThatIsMountedLateGetsNoBackupOfTheEmptyStore() throws IOException {
+        try (Platform platform = platform(false, "expect = 1\nbackup.every = 1 s")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            Path last = backups().stream().max(Path::compareTo).orElseThrow();
+            String prefix = String.valueOf(last.getFileName()).split("\\.", 2)[0];
+            Path volume = Files.createDirectory(top.resolve("volume"));
+            Files.copy(last, volume.resolve(prefix + ".import.backup"));
+            mount(Files.createDirectory(top.resolve("covered")));
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            platform.start(1).get(0).coordination.listen(told::add, Runnable::run);
+            put(platform, "empty");
+
+            mount(volume);
+            platform.pass(A_WHILE);
+            assertThat(told).anyMatch(each -> each.toString().contains("the backups of another store"));
+            platform.stop(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInstanceThatFindsTheRecordOfAnotherStoreAddsNoBackupToIt(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 s")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Path> real = backups();
+            List<Instance> misled = platform.start(1, elsewhere(leased));
+            platform.launch(1, "");
+            platform.pass(A_WHILE);
+
+            platform.stop(misled);
+            platform.pass(A_WHILE);
+            platform.stop(platform.running);
+
+            assertThat(backups()).containsExactlyInAnyOrderElementsOf(real);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplicaWithoutALeaderBesideAnotherStoreKeepsNoNewInstanceFromThat(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Instance> misled = platform.start(1, elsewhere(leased));
+            platform.launch(1, "");
+            platform.pass(A_WHILE);
+
+            platform.crash(misled);
+            Instance next = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE.multipliedBy(6));
+
+            assertThat(read(platform, next)).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anHeirOfAnEmptyStoreServesNothingBesideTheRealOne(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Instance> misled = platform.start(1, elsewhere(leased));
+            Instance heir = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            heir.coordination.listen(told::add, Runnable::run);
+
+            platform.stop(misled);
+
+            assertThatThrownBy(() -> put(platform, "empty")).hasCauseInstanceOf(CoordinationException.class);
+            platform.pass(A_WHILE.multipliedBy(2));
+            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStoreGoesOnAfterItsVolumeHasUncoveredAnotherForAWhile(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            Path covered = Files.createDirectory(top.resolve("covered"));
+            mount(covered);
+            platform.stop(platform.start(1));
+            mount(folder);
+            List<Instance> real = platform.start(2);
+            put(platform, "real");
+
+            mount(covered);
+            platform.pass(A_WHILE);
+            mount(folder);
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            real.forEach(each -> assertThat(read(platform, each)).isEqualTo("real"));
+            put(platform, "later");
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("later");
+        }
+    }
+}
