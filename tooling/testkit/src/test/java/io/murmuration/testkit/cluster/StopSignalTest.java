@@ -8,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.SupervisorStrategy;
-import akka.actor.typed.Terminated;
 import akka.actor.typed.internal.PoisonPill;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
@@ -18,8 +17,6 @@ import akka.persistence.AtomicWrite;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
 import akka.persistence.typed.PersistenceId;
-import akka.persistence.typed.PublishedEvent;
-import akka.persistence.typed.internal.PublishedEventImpl;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
@@ -56,7 +53,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scala.Option;
 import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -442,190 +438,6 @@ class StopSignalTest {
 
         assertThat(log).endsWith("item 1", "item 2");
         assertThat(stops).hasValue(stash.equals("backoff") ? 1 : 0);
-    }
-
-    @Test
-    void aWorkerBeginsNoNoticeFromTheStashOfItsBackoffAfterTheEndOfItsSession() {
-        Duration pause = Duration.ofMillis(500);
-        ActorRef<Integer> worker = persistent(Behaviors.supervise(Behaviors.<Integer>receive(
-                        (context, _) -> {
-                            for (int i = 0; i < 3; i++) {
-                                context.watch(context.spawnAnonymous(Behaviors.setup(_ -> Behaviors.stopped())));
-                            }
-                            throw new IllegalStateException("as the test wants");
-                        },
-                        (context, signal) -> {
-                            if (signal instanceof Terminated) {
-                                log.add("notice");
-                                Guards.leadership(context).invalidate();
-                            }
-                            return Behaviors.same();
-                        }))
-                .onFailure(
-                        SupervisorStrategy.restartWithBackoff(pause, pause, 0).withStopChildren(false)));
-
-        worker.tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(log).containsExactly("notice");
-    }
-
-    @Test
-    void aChildKeepsItsGuardIfASupervisorAroundThatResumesAfterAFailureInAStash() {
-        Behavior<Integer> working = Behaviors.receive((context, item) -> {
-            log.add("item " + item);
-            if (item == 0) {
-                throw new IllegalStateException("as the test wants");
-            }
-            Guards.leadership(context).invalidate();
-            return Behaviors.same();
-        });
-        Behavior<Integer> loading = Behaviors.withStash(
-                1,
-                stash -> Behaviors.receiveMessage(item -> {
-                    stash.stash(item);
-                    return stash.unstashAll(working);
-                }));
-        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
-            ActorRef<Integer> child = context.spawnAnonymous(
-                    Behaviors.supervise(Coordination.guardChild(loading)).onFailure(SupervisorStrategy.resume()));
-            List.of(0, 1, 2).forEach(child::tell);
-            return Behaviors.same();
-        }));
-
-        worker.tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(log).containsExactly("item 0", "item 1");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aMessageThatOutlastsTheSessionAndFailsRestartsNothing(boolean isChild) {
-        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
-                    log.add("starts, valid: " + Guards.leadership(context).isValid());
-                    return Behaviors.receiveMessage(_ -> {
-                        Guards.leadership(context).invalidate();
-                        throw new IllegalStateException("as the test wants");
-                    });
-                }))
-                .onFailure(SupervisorStrategy.restart());
-        ActorRef<Integer> worker = persistent(
-                !isChild
-                        ? work
-                        : Behaviors.receive((context, item) -> {
-                            context.spawnAnonymous(Coordination.guardChild(work))
-                                    .tell(item);
-                            return Behaviors.same();
-                        }));
-
-        worker.tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(log).containsOnly("starts, valid: true");
-    }
-
-    @Test
-    void aSupervisorThatGetsAStashRestartsNothingAfterTheSession() {
-        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
-                    log.add("starts, valid: " + Guards.leadership(context).isValid());
-                    return Behaviors.receiveMessage(_ -> {
-                        Guards.leadership(context).invalidate();
-                        throw new IllegalStateException("as the test wants");
-                    });
-                }))
-                .onFailure(SupervisorStrategy.restart());
-
-        persistent(Behaviors.withStash(
-                        1,
-                        stash -> Behaviors.receiveMessage(item -> {
-                            stash.stash(item);
-                            return Guards.unstashAll(stash, work);
-                        })))
-                .tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(log).containsExactly("starts, valid: true");
-    }
-
-    @Test
-    void aChildKeepsItsGuardIfARestartTakesAnInnerOneAway() {
-        Behavior<Integer> failing = Behaviors.receiveMessage(_ -> {
-            throw new IllegalStateException("as the test wants");
-        });
-        Behavior<Integer> first = Behaviors.receive((context, item) -> {
-            log.add("item " + item);
-            if (item == 2) {
-                Guards.leadership(context).invalidate();
-            }
-            return item == 0 ? Coordination.guardChild(failing) : Behaviors.same();
-        });
-        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
-            ActorRef<Integer> child = context.spawnAnonymous(
-                    Coordination.guardChild(Behaviors.supervise(first).onFailure(SupervisorStrategy.restart())));
-            List.of(0, 1, 2, 3).forEach(child::tell);
-            return Behaviors.same();
-        }));
-
-        worker.tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(log).containsExactly("item 0", "item 2");
-    }
-
-    @Test
-    void guardsDoNotPileUpIfASupervisorAroundThemRestartsWithinAnUnstashing() {
-        List<Integer> depths = new ArrayList<>();
-        Behavior<Integer> failing = Behaviors.withStash(
-                1,
-                stash -> Behaviors.receive((_, item) -> {
-                    if (item == 0) {
-                        throw new IllegalStateException("as the test wants");
-                    }
-                    depths.add(new Throwable().getStackTrace().length);
-                    stash.stash(0);
-                    return Guards.unstashAll(stash, Behaviors.same());
-                }));
-        ActorRef<Integer> worker = persistent(Behaviors.receive((context, _) -> {
-            ActorRef<Integer> child = context.spawnAnonymous(
-                    Behaviors.supervise(Coordination.guardChild(failing)).onFailure(SupervisorStrategy.restart()));
-            List.of(1, 2, 3, 4).forEach(child::tell);
-            return Behaviors.same();
-        }));
-
-        worker.tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(depths.subList(1, 4)).containsOnly(depths.get(1));
-    }
-
-    @Test
-    void aMessageOfAPublicClassOfPersistenceWaitsForABackoffAsAnyOther() {
-        Duration pause = Duration.ofMillis(500);
-        Behavior<Object> projection = Behaviors.receive((context, message) -> {
-            if (message instanceof PersistenceId named) {
-                log.add(named.id());
-                return Behaviors.same();
-            } else if (message instanceof PublishedEvent published) {
-                log.add(published.event().toString());
-                return Behaviors.same();
-            } else if (!message.equals(0)) {
-                log.add(message.toString());
-                return Behaviors.same();
-            }
-            PersistenceId id = PersistenceId.ofUniqueId("second");
-            List.of("first", id, new PublishedEventImpl(id, 1, "third", 0, Option.empty(), Option.empty()))
-                    .forEach(context.getSelf()::tell);
-            throw new IllegalStateException("as the test wants");
-        });
-        ActorRef<Integer> worker = persistent(Behaviors.supervise(projection)
-                .onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0))
-                .narrow());
-
-        worker.tell(0);
-        cluster.time().advance(Duration.ofSeconds(3));
-
-        assertThat(log).containsExactly("first", "second", "third");
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -56,7 +57,7 @@ final class AkkaStash {
     /** The events of other replicas are internal too, but Akka stashes them like commands. */
     private static final Pattern OWN_NAME = Pattern.compile(Pattern.quote(PERSISTENCE)
             + "(\\w+(Protocol|Permitter)\\$.*|\\w+(Success|Failure)|typed\\.(state\\.)?internal\\..*)"
-            + "(?<!ReplicatedEventEnvelope|PublishedEventImpl)");
+            + "(?<!ReplicatedEventEnvelope|PublishedEventImpl|GetState)");
 
     private static final ClassValue<Boolean> OWN = new ClassValue<>() {
         @Override
@@ -85,16 +86,16 @@ final class AkkaStash {
     private static final class GuardedStart extends BehaviorImpl.DeferredBehavior<Object> {
 
         private final Behavior<Object> initial;
-        private final Leadership leadership;
+        private final BooleanSupplier mayStart;
 
-        GuardedStart(Behavior<Object> initial, Leadership leadership) {
+        GuardedStart(Behavior<Object> initial, BooleanSupplier mayStart) {
             this.initial = initial;
-            this.leadership = leadership;
+            this.mayStart = mayStart;
         }
 
         @Override
         public Behavior<Object> apply(TypedActorContext<Object> context) {
-            return leadership.isValid() ? initial : Behaviors.stopped();
+            return mayStart.getAsBoolean() ? initial : Behaviors.stopped();
         }
     }
 
@@ -120,8 +121,8 @@ final class AkkaStash {
                 each instanceof InterceptorImpl<?, ?> outer;
                 each = outer.nestedBehavior()) {
             Object interceptor = outer.interceptor();
-            if (interceptor instanceof EntityGuard || interceptor instanceof LeadershipInterceptor) {
-                guardRestarts(outer.nestedBehavior(), leadership);
+            if (interceptor instanceof EntityGuard) {
+                guardRestarts(outer.nestedBehavior(), leadership::isValid);
             }
             if (isOfPersistence(interceptor)) {
                 Way way = WAYS.get(interceptor.getClass());
@@ -142,21 +143,26 @@ final class AkkaStash {
     }
 
     /** Lets the supervisors within a behavior begin no {@code setup} after the session. */
-    static void guardRestarts(Behavior<?> behavior, Leadership leadership) {
+    static void guardRestarts(Behavior<?> behavior, BooleanSupplier mayStart) {
         for (Behavior<?> each = behavior; each instanceof InterceptorImpl<?, ?> outer; each = outer.nestedBehavior()) {
             if (outer.interceptor() instanceof RestartSupervisor<?, ?> supervisor
                     && read(INITIAL, supervisor) instanceof Behavior<?> initial
                     && !(initial instanceof GuardedStart)) {
-                write(INITIAL, supervisor, new GuardedStart(initial.unsafeCast(), leadership));
+                write(INITIAL, supervisor, new GuardedStart(initial.unsafeCast(), mayStart));
             }
         }
     }
 
-    /** Returns whether the supervisor for this failure resumes. That has then logged it. */
-    static boolean resumes(ActorContext<?> actor, Throwable failure) {
+    /**
+     * Returns whether the supervisor for this failure resumes. That has then logged it.
+     *
+     * @param thrower null for the innermost behavior
+     */
+    static boolean resumes(ActorContext<?> actor, Throwable failure, @Nullable Object thrower) {
         AbstractSupervisor<?, ?> nearest = null;
         for (Behavior<?> each = actor.currentBehavior();
-                each instanceof InterceptorImpl<?, ?> outer;
+                each instanceof InterceptorImpl<?, ?> outer
+                        && !outer.interceptor().equals(thrower);
                 each = outer.nestedBehavior()) {
             if (outer.interceptor() instanceof AbstractSupervisor<?, ?> supervisor
                     && supervisor.isInstanceOfTheThrowableClass(failure)) {

@@ -485,6 +485,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     default -> target.apply(context, message);
                 },
                 context);
+        // An unstashing to same enters the next behavior before it is the current one.
+        AkkaStash.guardRestarts(next, run.leadership::isValid);
         if (AkkaStash.isStranded(context.asScala().currentBehavior(), message, next)) {
             throw AkkaStash.stranded();
         }

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.PostStop;
@@ -12,8 +13,10 @@ import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.util.control.NonFatal;
 
 /**
  * Starts the child of a worker or an entity, and passes messages of any class and signals to it,
@@ -23,12 +26,12 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipInterceptor.class);
 
+    /** The actor that this thread has entered through its guard. */
+    private static final ThreadLocal<@Nullable ActorRef<?>> GUARDED = new ThreadLocal<>();
+
     private final SlotRun run;
     private final BusyThreads busy;
     private boolean hasDropped;
-
-    /** Whether a supervisor around it has restarted the actor. */
-    private boolean isReplaced;
 
     private LeadershipInterceptor(SlotRun run) {
         super(Object.class);
@@ -38,7 +41,11 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     static <M> Behavior<M> around(Behavior<M> behavior, SlotRun run) {
         Behavior<Object> any = behavior.unsafeCast();
-        return Behaviors.intercept(() -> new LeadershipInterceptor(run), any).narrow();
+        // Guards would pile up. Akka's way against that drops the outer one, which a restart needs.
+        return Behaviors.setup(context -> context.getSelf().equals(GUARDED.get())
+                        ? any
+                        : Behaviors.intercept(() -> new LeadershipInterceptor(run), any))
+                .narrow();
     }
 
     @Override
@@ -68,28 +75,34 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         return Behaviors.same();
     }
 
-    /** A stranded child fails without an exception, which a supervisor around it would resume. */
-    private static Behavior<Object> pass(
-            TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+    private Behavior<Object> pass(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         Behavior<Object> before = context.asScala().currentBehavior();
         try {
             Behavior<Object> next = target.apply(context, message);
-            return AkkaStash.isStranded(before, message, next) ? BehaviorImpl.failed(AkkaStash.stranded()) : next;
-        } catch (Exception e) {
-            if (AkkaStash.isStranded(before, message, Behaviors.same()) && AkkaStash.resumes(context.asScala(), e)) {
-                return BehaviorImpl.failed(AkkaStash.stranded());
+            if (!AkkaStash.isStranded(before, message, next)) {
+                return next;
             }
-            throw e;
+        } catch (Throwable e) {
+            if (!NonFatal.apply(e)
+                    || !AkkaStash.isStranded(before, message, Behaviors.same())
+                    || !AkkaStash.resumes(context.asScala(), e, this)) {
+                throw e;
+            }
         }
+        IllegalStateException stranded = AkkaStash.stranded();
+        if (AkkaStash.resumes(context.asScala(), stranded, this)) {
+            // No supervisor catches this form of a failure.
+            return BehaviorImpl.failed(stranded);
+        }
+        throw stranded;
     }
 
-    /**
-     * A restart within an unstashing to {@code same} puts a new guard inside the former one. Any
-     * other inner guard may go with a restart, so this one stays.
-     */
-    @Override
-    public boolean isSame(BehaviorInterceptor<Object, Object> other) {
-        return equals(other) || (isReplaced && ((Object) other) instanceof LeadershipInterceptor);
+    private boolean mayRestart() {
+        boolean isValid = run.leadership.isValid();
+        if (!isValid) {
+            run.region.expired(run);
+        }
+        return isValid;
     }
 
     /** The end of a backoff is a signal too, with which Akka runs the setup and its stash. */
@@ -112,7 +125,6 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         if (beginsWork(signal) && !run.leadership.isValid()) {
             return expired();
         }
-        isReplaced |= signal instanceof PreRestart;
         busy.enter(signal);
         return run(context, () -> target.apply(context, signal));
     }
@@ -123,9 +135,13 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
      */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
         run.begin(run);
+        ActorRef<?> outer = GUARDED.get();
+        GUARDED.set(context.asJava().getSelf());
         try {
             AkkaStash.guardStashes(context.asScala(), run.leadership, false);
-            Behavior<Object> next = code.get();
+            AkkaStash.guardRestarts(context.asScala().currentBehavior(), this::mayRestart);
+            Behavior<Object> next = Behavior.start(code.get(), context);
+            AkkaStash.guardRestarts(next, this::mayRestart);
             // The guard of a stash may have stopped it.
             return Behavior.isAlive(next) || run.leadership.isValid() ? next : expired();
         } catch (Exception e) {
@@ -148,6 +164,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
                     printable);
             return Behaviors.stopped();
         } finally {
+            GUARDED.set(outer);
             run.end();
         }
     }

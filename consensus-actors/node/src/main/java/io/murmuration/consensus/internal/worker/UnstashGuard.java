@@ -122,7 +122,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     private Behavior<Object> note(Behavior<Object> next) {
         current = next == Behaviors.same() || Behavior.isUnhandled(next) ? current : next;
         // The guard around the actor sees a new supervisor only after the unstashing.
-        AkkaStash.guardRestarts(next, leadership);
+        AkkaStash.guardRestarts(next, leadership::isValid);
         return next;
     }
 
@@ -232,7 +232,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
                 took.accept(Behaviors.same());
                 return next;
             } catch (InvocationTargetException e) {
-                if (!(e.getCause() instanceof UnstashException<?> failure && AkkaStash.resumes(actor, failure))) {
+                if (!(e.getCause() instanceof UnstashException<?> failure && AkkaStash.resumes(actor, failure, null))) {
                     throw e;
                 }
                 took.accept(Behaviors.same());

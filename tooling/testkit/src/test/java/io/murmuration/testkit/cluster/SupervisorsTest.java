@@ -1,0 +1,284 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.PublishedEvent;
+import akka.persistence.typed.internal.PublishedEventImpl;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Guards;
+import io.murmuration.consensus.SingletonWorker;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.Option;
+
+/** Akka's supervisors let no work begin after the session, in a worker or a guarded child. */
+@Tag("cluster")
+@MurmurationTest(nodes = 1)
+class SupervisorsTest {
+
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private Cluster cluster;
+
+    @BeforeEach
+    void keep(Cluster started) {
+        cluster = started;
+    }
+
+    private ActorRef<Integer> worker(Behavior<Integer> behavior) {
+        return cluster.node(1).coordination().singleton(SingletonWorker.of("it", Integer.class, _ -> behavior));
+    }
+
+    @Test
+    void aWorkerBeginsNoNoticeFromTheStashOfItsBackoffAfterTheEndOfItsSession() {
+        Duration pause = Duration.ofMillis(500);
+        ActorRef<Integer> worker = worker(Behaviors.supervise(Behaviors.<Integer>receive(
+                        (context, _) -> {
+                            for (int i = 0; i < 3; i++) {
+                                context.watch(context.spawnAnonymous(Behaviors.setup(_ -> Behaviors.stopped())));
+                            }
+                            throw new IllegalStateException("as the test wants");
+                        },
+                        (context, signal) -> {
+                            if (signal instanceof Terminated) {
+                                log.add("notice");
+                                Guards.leadership(context).invalidate();
+                            }
+                            return Behaviors.same();
+                        }))
+                .onFailure(
+                        SupervisorStrategy.restartWithBackoff(pause, pause, 0).withStopChildren(false)));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("notice");
+    }
+
+    @Test
+    void aChildKeepsItsGuardIfASupervisorAroundThatResumesAfterAFailureInAStash() {
+        Behavior<Integer> working = Behaviors.receive((context, item) -> {
+            log.add("item " + item);
+            if (item == 0) {
+                throw new IllegalStateException("as the test wants");
+            }
+            Guards.leadership(context).invalidate();
+            return Behaviors.same();
+        });
+        Behavior<Integer> loading = Behaviors.withStash(
+                1,
+                stash -> Behaviors.receiveMessage(item -> {
+                    stash.stash(item);
+                    return stash.unstashAll(working);
+                }));
+        ActorRef<Integer> worker = worker(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> child = context.spawnAnonymous(
+                    Behaviors.supervise(Coordination.guardChild(loading)).onFailure(SupervisorStrategy.resume()));
+            List.of(0, 1, 2).forEach(child::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 0", "item 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageThatOutlastsTheSessionAndFailsRestartsNothing(boolean isChild) {
+        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
+                    log.add("starts, valid: " + Guards.leadership(context).isValid());
+                    return Behaviors.receiveMessage(_ -> {
+                        Guards.leadership(context).invalidate();
+                        throw new IllegalStateException("as the test wants");
+                    });
+                }))
+                .onFailure(SupervisorStrategy.restart());
+        ActorRef<Integer> worker = worker(
+                !isChild
+                        ? work
+                        : Behaviors.receive((context, item) -> {
+                            context.spawnAnonymous(Coordination.guardChild(work))
+                                    .tell(item);
+                            return Behaviors.same();
+                        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsOnly("starts, valid: true");
+    }
+
+    @Test
+    void aSupervisorThatGetsAStashRestartsNothingAfterTheSession() {
+        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
+                    log.add("starts, valid: " + Guards.leadership(context).isValid());
+                    return Behaviors.receiveMessage(_ -> {
+                        Guards.leadership(context).invalidate();
+                        throw new IllegalStateException("as the test wants");
+                    });
+                }))
+                .onFailure(SupervisorStrategy.restart());
+
+        worker(Behaviors.withStash(
+                        1,
+                        stash -> Behaviors.receiveMessage(item -> {
+                            stash.stash(item);
+                            return Guards.unstashAll(stash, work);
+                        })))
+                .tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("starts, valid: true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSupervisorThatIsNewInAnUnstashingToSameRestartsNothingAfterTheSession(boolean isChild) {
+        Behavior<Integer> work = Behaviors.supervise(Behaviors.<Integer>setup(context -> {
+                    log.add("starts, valid: " + Guards.leadership(context).isValid());
+                    return Behaviors.receiveMessage(_ -> {
+                        Guards.leadership(context).invalidate();
+                        throw new IllegalStateException("as the test wants");
+                    });
+                }))
+                .onFailure(SupervisorStrategy.restart());
+        Behavior<Integer> loading = Behaviors.withStash(
+                2,
+                stash -> Behaviors.receiveMessage(item -> {
+                    if (item != 0) {
+                        return work;
+                    }
+                    List.of(1, 2).forEach(stash::stash);
+                    return Guards.unstashAll(stash, Behaviors.same());
+                }));
+
+        worker(
+                        !isChild
+                                ? loading
+                                : Behaviors.receive((context, item) -> {
+                                    context.spawnAnonymous(Coordination.guardChild(loading))
+                                            .tell(item);
+                                    return Behaviors.same();
+                                }))
+                .tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("starts, valid: true");
+    }
+
+    private Behavior<Integer> guardedAgain(List<Integer> depths) {
+        return Coordination.guardChild(Behaviors.receiveMessage(_ -> {
+            depths.add(new Throwable().getStackTrace().length);
+            return guardedAgain(depths);
+        }));
+    }
+
+    @Test
+    void guardsDoNotPileUpIfEachStateOfAChildHasOne() {
+        List<Integer> depths = new ArrayList<>();
+        ActorRef<Integer> worker = worker(Behaviors.receive((context, _) -> {
+            List.of(1, 2, 3).forEach(context.spawnAnonymous(guardedAgain(depths))::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(depths).hasSize(3).containsOnly(depths.getFirst());
+    }
+
+    @Test
+    void aChildKeepsItsGuardIfARestartTakesAnInnerOneAway() {
+        Behavior<Integer> failing = Behaviors.receiveMessage(_ -> {
+            throw new IllegalStateException("as the test wants");
+        });
+        Behavior<Integer> first = Behaviors.receive((context, item) -> {
+            log.add("item " + item);
+            if (item == 2) {
+                Guards.leadership(context).invalidate();
+            }
+            return item == 0 ? Coordination.guardChild(failing) : Behaviors.same();
+        });
+        ActorRef<Integer> worker = worker(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> child = context.spawnAnonymous(
+                    Coordination.guardChild(Behaviors.supervise(first).onFailure(SupervisorStrategy.restart())));
+            List.of(0, 1, 2, 3).forEach(child::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 0", "item 2");
+    }
+
+    @Test
+    void guardsDoNotPileUpIfASupervisorAroundThemRestartsWithinAnUnstashing() {
+        List<Integer> depths = new ArrayList<>();
+        Behavior<Integer> failing = Behaviors.withStash(
+                1,
+                stash -> Behaviors.receive((_, item) -> {
+                    if (item == 0) {
+                        throw new IllegalStateException("as the test wants");
+                    }
+                    depths.add(new Throwable().getStackTrace().length);
+                    stash.stash(0);
+                    return Guards.unstashAll(stash, Behaviors.same());
+                }));
+        ActorRef<Integer> worker = worker(Behaviors.receive((context, _) -> {
+            ActorRef<Integer> child = context.spawnAnonymous(
+                    Behaviors.supervise(Coordination.guardChild(failing)).onFailure(SupervisorStrategy.restart()));
+            List.of(1, 2, 3, 4).forEach(child::tell);
+            return Behaviors.same();
+        }));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(depths.subList(1, 4)).containsOnly(depths.get(1));
+    }
+
+    @Test
+    void aMessageOfAPublicClassOfPersistenceWaitsForABackoffAsAnyOther() {
+        Duration pause = Duration.ofMillis(500);
+        Behavior<Object> projection = Behaviors.receive((context, message) -> {
+            if (message instanceof PersistenceId named) {
+                log.add(named.id());
+                return Behaviors.same();
+            } else if (message instanceof PublishedEvent published) {
+                log.add(published.event().toString());
+                return Behaviors.same();
+            } else if (!message.equals(0)) {
+                log.add(message.toString());
+                return Behaviors.same();
+            }
+            PersistenceId id = PersistenceId.ofUniqueId("second");
+            List.of("first", id, new PublishedEventImpl(id, 1, "third", 0, Option.empty(), Option.empty()))
+                    .forEach(context.getSelf()::tell);
+            throw new IllegalStateException("as the test wants");
+        });
+        ActorRef<Integer> worker = worker(Behaviors.supervise(projection)
+                .onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0))
+                .narrow());
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("first", "second", "third");
+    }
+}
