@@ -52,8 +52,6 @@ public final class Arbitration implements Permit {
         CLAIMING,
         /** It was the last voter, and closes the record. */
         CLOSING,
-        /** It has found another store in its arbiter, and takes no part until its own is back. */
-        DISPLACED,
         STOPPED
     }
 
@@ -197,9 +195,7 @@ public final class Arbitration implements Permit {
     /** Returns what an operator has to mend; empty if the arbiter works for this cluster. */
     public String problem() {
         ClusterRecord record = calls.record();
-        if (phase == Phase.DISPLACED) {
-            return "it has another store";
-        } else if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
+        if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem().isEmpty() ? whyNoWrite() : calls.problem();
         } else if (record == null) {
             return hadRecord()
@@ -220,7 +216,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether the record as last found is of a store that this node has never been in. */
     public boolean hasForeignRecord() {
-        return phase == Phase.DISPLACED || ownership.hasForeignRecord(note, seen.cluster());
+        return ownership.hasForeignRecord(note, seen.cluster());
     }
 
     /** Returns whether the problem is only a call that takes long. */
@@ -283,10 +279,10 @@ public final class Arbitration implements Permit {
             return "the record knows of later writes or leaders than the replica of this node";
         } else if (!intruding.isEmpty()) {
             return intruding;
-        } else if (isPermitted) {
-            return "";
         } else if (ownership.isBesideOtherStore(note, seen)) {
             return "the store pauses, as the arbiter of this node does not work: " + problem();
+        } else if (isPermitted) {
+            return "";
         }
         boolean isLeased = settings.leaseMillis() > 0 || (record != null && record.leaseMillis > 0);
         if ((isUnrecorded() && !calls.isStale(2 * RENEW_NANOS, now)) || (!isLeased && calls.isExcused(now))) {
@@ -376,6 +372,10 @@ public final class Arbitration implements Permit {
 
     /** The arbiter has this record, or none. */
     public void found(@Nullable String version, @Nullable ClusterRecord record, long now) {
+        if (phase == Phase.SERVING && ownership.findsLeftover(note, version, record)) {
+            failed(Ownership.LEFTOVER, now);
+            return;
+        }
         calls.found(version, record, now);
         proceed(now);
     }
@@ -556,10 +556,6 @@ public final class Arbitration implements Permit {
     }
 
     private void proceed(long now) {
-        if (phase == Phase.DISPLACED && ownership.isBack(note, seen.cluster())) {
-            phase = Phase.STARTING;
-            effects.resume();
-        }
         if (phase == Phase.STARTING) {
             start();
         }
@@ -571,7 +567,7 @@ public final class Arbitration implements Permit {
             case BUILDING -> "this node founds a cluster";
             case CLAIMING -> claim(now);
             case CLOSING -> closeRecord(now);
-            case DISPLACED, STOPPED -> "";
+            case STOPPED -> "";
         };
         if (phase != Phase.STOPPED && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
             calls.read(now);
@@ -606,10 +602,7 @@ public final class Arbitration implements Permit {
     }
 
     private void stopBesideOtherStore() {
-        phase = Phase.DISPLACED;
-        renewal = null;
-        behindNanos = null;
-        ownership.forget();
+        phase = Phase.STOPPED;
         effects.stop(ownership.whyStopped(seen.cluster()));
     }
 
@@ -779,7 +772,7 @@ public final class Arbitration implements Permit {
         if (store.level() < FeatureLevel.ARBITER || !isFree) {
             return null;
         }
-        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), own == null ? random.nextLong() : own.store());
+        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), own == null ? newStore() : own.store());
         next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
         return next;
     }
@@ -852,8 +845,12 @@ public final class Arbitration implements Permit {
         effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
     }
 
+    private long newStore() {
+        return Ownership.storeId(effects.wallMicros(), random.nextLong());
+    }
+
     private ClusterRecord first(@Nullable ClusterRecord former, long cluster, long sourceMillis) {
-        ClusterRecord next = ClusterRecord.after(former, cluster, random.nextLong());
+        ClusterRecord next = ClusterRecord.after(former, cluster, newStore());
         next.restoredFrom(sourceMillis);
         next.leaseMillis = settings.leaseMillis();
         next.waitMillis = next.permitMillis();

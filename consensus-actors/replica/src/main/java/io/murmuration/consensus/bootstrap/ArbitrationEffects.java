@@ -62,11 +62,8 @@ public interface ArbitrationEffects {
     /** Stops the replicas, sets the files aside, and starts over as an empty node. */
     void superseded(String why);
 
-    /** Stops the replicas, and changes no file. */
+    /** Stops the replicas for good, and changes no file. */
     void stop(String why);
-
-    /** The reason for that has passed. */
-    void resume();
 
     /** The record names this backup, or there is no record that could. */
     void recorded(Saved backup);

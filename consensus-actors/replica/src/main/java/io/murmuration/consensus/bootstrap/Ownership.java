@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ownership {
 
+    static final String LEFTOVER = "it shows a later store that does not run, as the folder under a mount point may:"
+            + " mount the volume. If that store is the real one, stop this instance";
+
+    private static final int RANDOM_BITS = 20;
+
     /** An election takes far less. */
     private static final long STRANDED_NANOS = 30 * RecordCalls.SECOND;
 
@@ -19,8 +24,11 @@ final class Ownership {
     /** The mark of another member that has found a record in the same place; 0 for none. */
     private long othersMark;
 
-    /** Since when this replica has had no other leader, and the arbiter of another store; else null. */
+    /** Since when this replica has had no leader, and the arbiter of another store; else null. */
     private @Nullable Long strandedNanos;
+
+    /** Of the record that this node has last found, if that is a leftover; else null. */
+    private @Nullable String versionOfLeftover;
 
     /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
     boolean isFollowed;
@@ -34,10 +42,31 @@ final class Ownership {
         this.calls = calls;
     }
 
+    /** Returns the id of a new store. That of a later one is higher. */
+    static long storeId(long wallMicros, long random) {
+        return (wallMicros / 1_000) << RANDOM_BITS | (random & ((1 << RANDOM_BITS) - 1));
+    }
+
+    /**
+     * Returns whether a record is taken for that of an empty store, which has begun on a missing
+     * mount and shows while the volume is away. That is an outage, so the node keeps its replica,
+     * and can hand it over. An earlier store is the real one instead, and so is one that runs.
+     */
+    boolean findsLeftover(@Nullable GenerationNote note, @Nullable String version, @Nullable ClusterRecord record) {
+        boolean isLeftover = note != null
+                && note.isRecorded()
+                && record != null
+                && record.store > note.store()
+                && (versionOfLeftover == null || versionOfLeftover.equals(version));
+        versionOfLeftover = isLeftover ? version : null;
+        return isLeftover;
+    }
+
     /** The node has entered another cluster, or left its own. */
     void forget() {
         othersMark = 0;
         strandedNanos = null;
+        versionOfLeftover = null;
     }
 
     /** Notes what the members of this node's cluster have found in the same place. */
@@ -87,20 +116,25 @@ final class Ownership {
     }
 
     /**
-     * Returns whether this node must not lead, as its cluster may have begun on a missing mount. A
-     * cluster with nodes of milestone 4 cannot have, and goes on as it did.
+     * Returns whether this node must serve nothing, as the other store may be the real one.
      */
     boolean isBesideOtherStore(@Nullable GenerationNote note, Situation seen) {
+        return versionOfLeftover != null || mayBeEmpty(note, seen);
+    }
+
+    /** A cluster with nodes of milestone 4 has not begun on a missing mount, and goes on. */
+    private boolean mayBeEmpty(@Nullable GenerationNote note, Situation seen) {
         return isTaken(note, seen.cluster()) && !isFoundByOthers() && !Grounds.hasOlder(seen.fleet());
     }
 
     /**
-     * Returns whether such a replica has long had no other leader. No claim or recovery can
-     * continue its cluster, and new instances would join that.
+     * Returns whether a replica beside another store has long had no leader. No claim or recovery can
+     * continue its cluster, and new instances would join that. A leader only pauses, as it may have
+     * the real store, and goes on when a person has deleted the other.
      */
     boolean isStranded(@Nullable GenerationNote note, Situation seen, long now) {
         ReplicaFacts store = seen.store();
-        boolean isCutOff = isBesideOtherStore(note, seen) && store != null && (store.leads() || !store.hearsLeader());
+        boolean isCutOff = mayBeEmpty(note, seen) && store != null && !store.leads() && !store.hearsLeader();
         strandedNanos = isCutOff ? Objects.requireNonNullElse(strandedNanos, now) : null;
         return strandedNanos != null && now - strandedNanos >= STRANDED_NANOS;
     }
@@ -111,19 +145,12 @@ final class Ownership {
         return record != null && ArbiterMark.haveSameRecord(othersMark, ArbiterMark.of(place, record.store));
     }
 
-    /** Returns whether the arbiter has this node's store again, as after an outage of a mount. */
-    boolean isBack(@Nullable GenerationNote note, long cluster) {
-        ClusterRecord record = calls.record();
-        return record != null
-                && (note == null ? record.isOpenFor(cluster) || record.isOver(cluster) : note.store() == record.store);
-    }
-
     /** Returns why a node stops that is displaced or stranded. */
     String whyStopped(long cluster) {
         return "cluster " + Long.toHexString(cluster) + " has stopped at this node, because its arbiter has the "
                 + (calls.record() == null ? "backups" : "record") + " of another store. Nothing was deleted. If the"
-                + " volume is away, mount it, and this node goes on. If the setting is wrong, correct it, and keep the"
-                + " files. If the cluster has begun on a missing mount, stop all its instances, and start new ones"
-                + " with empty data directories";
+                + " cluster has begun on a missing mount, stop all its instances, and start new ones with empty data"
+                + " directories. If it has the real store, mend the mount or the setting, and start this instance"
+                + " again with its files";
     }
 }

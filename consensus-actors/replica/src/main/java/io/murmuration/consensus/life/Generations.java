@@ -97,7 +97,7 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return switch (core.phase()) {
             case STARTING, SERVING -> files.cluster() != 0;
             case BUILDING, CLAIMING -> true;
-            case FOUNDING, RESTORED, CLOSING, DISPLACED, STOPPED -> false;
+            case FOUNDING, RESTORED, CLOSING, STOPPED -> false;
         };
     }
 
@@ -474,12 +474,6 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
     @Override
     public void stop(String why) {
         life.leaveCluster(() -> life.fail("", new IllegalStateException(why)));
-    }
-
-    @Override
-    public void resume() {
-        process.log(Level.INFO, "the arbiter has the record of this store again: arbiter=" + arbiter.place());
-        life.stopReplicas(life::beginAgain);
     }
 
     void saved(StoredBackup backup) {

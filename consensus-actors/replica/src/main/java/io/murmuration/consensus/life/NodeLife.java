@@ -622,7 +622,7 @@ public final class NodeLife {
         process.failed(failure);
     }
 
-    void beginAgain() {
+    private void beginAgain() {
         if (order == Order.STAY) {
             failure = "";
             stopReplicas(() -> {});

@@ -445,7 +445,7 @@ class ArbiterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRolloutOntoTheArbiterOfAnotherStoreStopsAtItsFirstInstance(boolean leased) {
+    void aRolloutOntoTheArbiterOfAnotherStoreStopsAtItsFirstInstance(boolean leased) throws IOException {
         try (Platform platform = platform(leased, "expect = 1")) {
             platform.start(1);
             put(platform, "former");
@@ -459,10 +459,12 @@ class ArbiterTest {
 
             platform.stop(platform.running.subList(0, 1));
             platform.pass(A_WHILE.multipliedBy(3));
+            assertThat(moved.waiting).contains("its record names cluster");
             assertThat(writes(platform, moved, "beside")).isFalse();
-            platform.stop(platform.running);
-            assertThat(read(platform, platform.start(1, elsewhere(leased)).get(0)))
-                    .isEqualTo("real");
+
+            mount(Files.createDirectory(top.resolve("emptied")));
+            platform.pass(A_WHILE);
+            assertThat(read(platform, moved)).isEqualTo("real");
         }
     }
 

@@ -160,37 +160,100 @@ class LateMountTest {
             List<Instance> misled = platform.start(1, elsewhere(leased));
             Instance heir = platform.launch(1, "").get(0);
             platform.pass(A_WHILE);
-            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
-            heir.coordination.listen(told::add, Runnable::run);
 
             platform.stop(misled);
 
             assertThatThrownBy(() -> put(platform, "empty")).hasCauseInstanceOf(CoordinationException.class);
-            platform.pass(A_WHILE.multipliedBy(2));
-            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
+            assertThat(heir.waiting).contains("if this cluster has begun on a missing mount");
         }
+    }
+
+    /** Returns the folder under the mount point, in which an empty store has run. */
+    private Path leaveEmptyStore(Platform platform) throws IOException {
+        platform.stop(platform.start(1));
+        Path covered = Files.createDirectory(top.resolve("covered"));
+        mount(covered);
+        platform.stop(platform.start(1));
+        mount(folder);
+        return covered;
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aStoreGoesOnAfterItsVolumeHasUncoveredAnotherForAWhile(boolean leased) throws IOException {
+    void aStorePausesWhileItsVolumeUncoversAnEmptyOne(boolean leased) throws IOException {
         try (Platform platform = platform(leased, "expect = 1")) {
-            Path covered = Files.createDirectory(top.resolve("covered"));
-            mount(covered);
-            platform.stop(platform.start(1));
-            mount(folder);
+            Path covered = leaveEmptyStore(platform);
             List<Instance> real = platform.start(2);
             put(platform, "real");
 
             mount(covered);
-            platform.pass(A_WHILE);
-            mount(folder);
             platform.pass(A_WHILE.multipliedBy(3));
+            assertThatThrownBy(() -> put(platform, "real")).hasCauseInstanceOf(CoordinationException.class);
+            mount(folder);
+            platform.pass(A_WHILE);
 
             real.forEach(each -> assertThat(read(platform, each)).isEqualTo("real"));
             put(platform, "later");
             platform.stop(platform.running);
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("later");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aVoterWhoseVolumeUncoversAnEmptyStoreHandsOver(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 h")) {
+            Path covered = leaveEmptyStore(platform);
+            List<Instance> old = platform.start(1);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            mount(covered);
+            platform.pass(A_WHILE);
+
+            String direct =
+                    "murmuration.consensus." + (leased ? "arbiter.url" : "backup.dir") + " = \"" + folder + "\"";
+            Instance next = platform.launch(1, direct).get(0);
+            platform.pass(A_WHILE);
+            platform.stop(old);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, next)).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLastVoterWaitsForAVolumeThatIsAway(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 h")) {
+            Instance last = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            mount(Files.createDirectory(top.resolve("covered")));
+            platform.pass(Duration.ofSeconds(6));
+
+            var _ = last.process.leave();
+            platform.pass(Duration.ofSeconds(3));
+            mount(folder);
+            platform.stop(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aLaterStoreThatRunsStopsAnEarlierOne() throws IOException {
+        try (Platform platform = platform(false, "expect = 1")) {
+            Instance early = platform.start(1).get(0);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            early.coordination.listen(told::add, Runnable::run);
+            platform.cutFromNext(List.of(early), 1);
+            platform.listed.clear();
+            platform.start(1, elsewhere(false));
+
+            mount(top.resolve("other"));
+            platform.pass(A_WHILE);
+
+            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
         }
     }
 }

@@ -695,7 +695,7 @@ public final class TransientBackups {
     /** Takes over what the node knows of the record and of a restore. */
     public void follow(Arbitration known) {
         ClusterRecord record = known.record();
-        if (record != null && !known.isUnrecorded() && !known.hasForeignRecord()) {
+        if (record != null && !known.isUnrecorded()) {
             recordNames(record.backup());
         }
         GenerationNote note = known.note();

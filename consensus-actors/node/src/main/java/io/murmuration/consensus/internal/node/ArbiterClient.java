@@ -57,6 +57,7 @@ final class ArbiterClient implements ArbiterCalls {
 
     private volatile String whyNoBackup = "";
     private volatile boolean owesBackup;
+    private volatile boolean hadRecord;
 
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
@@ -224,6 +225,7 @@ final class ArbiterClient implements ArbiterCalls {
         owesBackup = known.owesBackup();
         ClusterRecord record = known.record();
         lastRead = record;
+        hadRecord = !known.isUnrecorded();
         recorded = record == null || known.hasForeignRecord() ? 0 : record.cluster();
         backups.follow(known);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
@@ -354,7 +356,14 @@ final class ArbiterClient implements ArbiterCalls {
         }
         long before = recordedBeforeLast;
         node.aside(
-                () -> storage.save(last, isFinal, before, progress),
+                () -> {
+                    Written written = storage.save(last, isFinal, before, progress);
+                    if (isFinal && hadRecord && !backups.hasRecord()) {
+                        // The backup stays, as the record may also have been deleted.
+                        throw new IOException("its record is missing, so the backup may lie under the mount point");
+                    }
+                    return written;
+                },
                 written -> then.accept(new Kept(written, last.revision())),
                 error -> {
                     unsaved = new Unsaved(isFinal, error);
