@@ -17,6 +17,7 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -179,6 +180,103 @@ class SupervisorsTest {
         cluster.time().advance(Duration.ofSeconds(3));
 
         assertThat(log).containsExactly("starts, valid: true");
+    }
+
+    /** Item 0 unstashes the given items to same. Item 1 and 2 throw, and 3 ends the session. */
+    private Behavior<Integer> unstashing(List<Integer> items) {
+        return Behaviors.withStash(
+                9,
+                stash -> Behaviors.receive((context, item) -> {
+                    log.add("item " + item);
+                    switch (item) {
+                        case 0 -> {
+                            items.forEach(stash::stash);
+                            return Guards.unstashAll(stash, Behaviors.same());
+                        }
+                        case 1 -> throw new IllegalArgumentException("as the test wants");
+                        case 2 -> throw new IllegalStateException("as the test wants");
+                        case 3 -> Guards.leadership(context).invalidate();
+                        default -> {}
+                    }
+                    return Behaviors.same();
+                }));
+    }
+
+    private void tellChild(Behavior<Integer> child, List<Integer> items) {
+        worker(Behaviors.receive((context, _) -> {
+                    items.forEach(context.spawnAnonymous(child)::tell);
+                    return Behaviors.same();
+                }))
+                .tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+    }
+
+    @Test
+    void theRestOfAStashIsGuardedAfterARestartAroundTheGuard() {
+        tellChild(
+                Behaviors.supervise(Coordination.guardChild(unstashing(List.of(1, 3, 4))))
+                        .onFailure(SupervisorStrategy.restart()),
+                List.of(0));
+
+        assertThat(log).containsExactly("item 0", "item 1", "item 3");
+    }
+
+    @Test
+    void aChildKeepsItsGuardIfAnUnstashingPutsASupervisorBeforeIt() {
+        Behavior<Integer> active = Behaviors.supervise(unstashing(List.of(1)))
+                .onFailure(IllegalStateException.class, SupervisorStrategy.restart());
+        Behavior<Integer> idle = Behaviors.receiveMessage(item -> {
+            if (item == 2) {
+                throw new IllegalStateException("as the test wants");
+            }
+            return active;
+        });
+
+        tellChild(
+                Coordination.guardChild(Behaviors.supervise(idle)
+                        .onFailure(IllegalArgumentException.class, SupervisorStrategy.restart())),
+                List.of(9, 0, 2, 3, 4));
+
+        assertThat(log).containsExactly("item 0", "item 1", "item 3");
+    }
+
+    @Test
+    void noticesThatHaveWaitedPassAnInterceptorThatAnUnstashingHasPutBeforeTheGuard() {
+        Duration pause = Duration.ofMillis(500);
+        Behavior<Integer> watching = Behaviors.withStash(
+                1,
+                stash -> Behaviors.receive(
+                        (context, item) -> {
+                            if (item == 0) {
+                                stash.stash(1);
+                                return Guards.unstashAll(stash, Behaviors.same());
+                            } else if (item == 1) {
+                                for (int i = 0; i < 2; i++) {
+                                    ActorRef<Integer> helper =
+                                            context.spawnAnonymous(Behaviors.receiveMessage(_ -> Behaviors.stopped()));
+                                    context.watch(helper);
+                                    context.scheduleOnce(Duration.ofMillis(200), helper, 0);
+                                }
+                                context.getSelf().tell(2);
+                                throw new IllegalStateException("as the test wants");
+                            }
+                            log.add("item " + item);
+                            return Behaviors.same();
+                        },
+                        (_, signal) -> {
+                            if (signal instanceof Terminated) {
+                                log.add("notice");
+                            }
+                            return Behaviors.same();
+                        }));
+
+        worker(Behaviors.supervise(Behaviors.withMdc(Integer.class, Map.of("a", "b"), watching))
+                        .onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0)
+                                .withStopChildren(false)))
+                .tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 2", "notice", "notice");
     }
 
     private Behavior<Integer> guardedAgain(List<Integer> depths) {

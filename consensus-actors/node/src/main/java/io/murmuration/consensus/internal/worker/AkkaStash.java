@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -86,16 +85,25 @@ final class AkkaStash {
     private static final class GuardedStart extends BehaviorImpl.DeferredBehavior<Object> {
 
         private final Behavior<Object> initial;
-        private final BooleanSupplier mayStart;
+        private final Leadership leadership;
 
-        GuardedStart(Behavior<Object> initial, BooleanSupplier mayStart) {
+        /** Null unless the actor is a guarded child. */
+        private final @Nullable SlotRun ofChild = Origin.CURRENT.get() instanceof SlotRun run ? run : null;
+
+        GuardedStart(Behavior<Object> initial, Leadership leadership) {
             this.initial = initial;
-            this.mayStart = mayStart;
+            this.leadership = leadership;
         }
 
         @Override
         public Behavior<Object> apply(TypedActorContext<Object> context) {
-            return mayStart.getAsBoolean() ? initial : Behaviors.stopped();
+            if (leadership.isValid()) {
+                // An unstashing to same can have put the supervisor before the child's guard.
+                return ofChild == null ? initial : LeadershipInterceptor.around(initial, ofChild);
+            } else if (ofChild != null) {
+                ofChild.region.expired(ofChild);
+            }
+            return Behaviors.stopped();
         }
     }
 
@@ -122,7 +130,7 @@ final class AkkaStash {
                 each = outer.nestedBehavior()) {
             Object interceptor = outer.interceptor();
             if (interceptor instanceof EntityGuard) {
-                guardRestarts(outer.nestedBehavior(), leadership::isValid);
+                guardRestarts(outer.nestedBehavior(), leadership);
             }
             if (isOfPersistence(interceptor)) {
                 Way way = WAYS.get(interceptor.getClass());
@@ -143,12 +151,12 @@ final class AkkaStash {
     }
 
     /** Lets the supervisors within a behavior begin no {@code setup} after the session. */
-    static void guardRestarts(Behavior<?> behavior, BooleanSupplier mayStart) {
+    static void guardRestarts(Behavior<?> behavior, Leadership leadership) {
         for (Behavior<?> each = behavior; each instanceof InterceptorImpl<?, ?> outer; each = outer.nestedBehavior()) {
             if (outer.interceptor() instanceof RestartSupervisor<?, ?> supervisor
                     && read(INITIAL, supervisor) instanceof Behavior<?> initial
                     && !(initial instanceof GuardedStart)) {
-                write(INITIAL, supervisor, new GuardedStart(initial.unsafeCast(), mayStart));
+                write(INITIAL, supervisor, new GuardedStart(initial.unsafeCast(), leadership));
             }
         }
     }
@@ -311,8 +319,11 @@ final class AkkaStash {
 
     /** Gives a signal to the behavior behind the guard of an actor. */
     static Behavior<Object> signal(TypedActorContext<Object> actor, Signal signal) {
-        Behavior<?> inside = ((InterceptorImpl<?, ?>) actor.asScala().currentBehavior()).nestedBehavior();
-        return Behavior.interpretSignal(inside.unsafeCast(), actor, signal);
+        var outer = (InterceptorImpl<?, ?>) actor.asScala().currentBehavior();
+        while (!(outer.interceptor() instanceof EntityGuard)) {
+            outer = (InterceptorImpl<?, ?>) outer.nestedBehavior();
+        }
+        return Behavior.interpretSignal(outer.nestedBehavior().unsafeCast(), actor, signal);
     }
 
     /**

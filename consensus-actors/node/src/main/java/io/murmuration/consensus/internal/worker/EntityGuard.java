@@ -486,7 +486,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 },
                 context);
         // An unstashing to same enters the next behavior before it is the current one.
-        AkkaStash.guardRestarts(next, run.leadership::isValid);
+        AkkaStash.guardRestarts(next, run.leadership);
         if (AkkaStash.isStranded(context.asScala().currentBehavior(), message, next)) {
             throw AkkaStash.stranded();
         }

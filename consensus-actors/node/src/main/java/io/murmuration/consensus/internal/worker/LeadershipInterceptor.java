@@ -26,25 +26,34 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipInterceptor.class);
 
-    /** The actor that this thread has entered through its guard. */
-    private static final ThreadLocal<@Nullable ActorRef<?>> GUARDED = new ThreadLocal<>();
+    /** The guard that this thread has entered last. */
+    private static final ThreadLocal<@Nullable LeadershipInterceptor> ENTERED = new ThreadLocal<>();
 
     private final SlotRun run;
     private final BusyThreads busy;
+    private final ActorRef<?> actor;
     private boolean hasDropped;
 
-    private LeadershipInterceptor(SlotRun run) {
+    /** Whether a supervisor around it has restarted the actor. */
+    private boolean isReplaced;
+
+    private LeadershipInterceptor(SlotRun run, ActorRef<?> actor) {
         super(Object.class);
         this.run = run;
+        this.actor = actor;
         busy = run.busy();
     }
 
     static <M> Behavior<M> around(Behavior<M> behavior, SlotRun run) {
         Behavior<Object> any = behavior.unsafeCast();
         // Guards would pile up. Akka's way against that drops the outer one, which a restart needs.
-        return Behaviors.setup(context -> context.getSelf().equals(GUARDED.get())
-                        ? any
-                        : Behaviors.intercept(() -> new LeadershipInterceptor(run), any))
+        return Behaviors.setup(context -> {
+                    LeadershipInterceptor outer = ENTERED.get();
+                    ActorRef<?> self = context.getSelf();
+                    return outer != null && outer.actor.equals(self) && !outer.isReplaced
+                            ? any
+                            : Behaviors.intercept(() -> new LeadershipInterceptor(run, self), any);
+                })
                 .narrow();
     }
 
@@ -97,12 +106,10 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         throw stranded;
     }
 
-    private boolean mayRestart() {
-        boolean isValid = run.leadership.isValid();
-        if (!isValid) {
-            run.region.expired(run);
-        }
-        return isValid;
+    /** A restart within an unstashing to {@code same} puts a new guard inside the former one. */
+    @Override
+    public boolean isSame(BehaviorInterceptor<Object, Object> other) {
+        return equals(other) || (isReplaced && ((Object) other) instanceof LeadershipInterceptor);
     }
 
     /** The end of a backoff is a signal too, with which Akka runs the setup and its stash. */
@@ -125,6 +132,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         if (beginsWork(signal) && !run.leadership.isValid()) {
             return expired();
         }
+        isReplaced |= signal instanceof PreRestart;
         busy.enter(signal);
         return run(context, () -> target.apply(context, signal));
     }
@@ -135,13 +143,13 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
      */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
         run.begin(run);
-        ActorRef<?> outer = GUARDED.get();
-        GUARDED.set(context.asJava().getSelf());
+        LeadershipInterceptor outer = ENTERED.get();
+        ENTERED.set(this);
         try {
             AkkaStash.guardStashes(context.asScala(), run.leadership, false);
-            AkkaStash.guardRestarts(context.asScala().currentBehavior(), this::mayRestart);
+            AkkaStash.guardRestarts(context.asScala().currentBehavior(), run.leadership);
             Behavior<Object> next = Behavior.start(code.get(), context);
-            AkkaStash.guardRestarts(next, this::mayRestart);
+            AkkaStash.guardRestarts(next, run.leadership);
             // The guard of a stash may have stopped it.
             return Behavior.isAlive(next) || run.leadership.isValid() ? next : expired();
         } catch (Exception e) {
@@ -164,7 +172,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
                     printable);
             return Behaviors.stopped();
         } finally {
-            GUARDED.set(outer);
+            ENTERED.set(outer);
             run.end();
         }
     }

@@ -122,7 +122,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     private Behavior<Object> note(Behavior<Object> next) {
         current = next == Behaviors.same() || Behavior.isUnhandled(next) ? current : next;
         // The guard around the actor sees a new supervisor only after the unstashing.
-        AkkaStash.guardRestarts(next, leadership::isValid);
+        AkkaStash.guardRestarts(next, leadership);
         return next;
     }
 
