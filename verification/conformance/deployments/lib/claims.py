@@ -395,7 +395,7 @@ def late_mount(trial: Trial) -> None:
     misled = platform.launch(Order(volume=bare, is_stranger=True))
     platform.await_ready([misled])
     mounted = platform.launch(Order(is_stranger=True))
-    platform.wait(lambda: "has stopped at" in mounted.why_not_ready(), lambda: f"{mounted.name} stays")
+    platform.wait(lambda: "missing mount" in mounted.why_not_ready(), lambda: f"{mounted.name} gives no advice")
     misled.mount(platform.volume)
     say("the volume is mounted")
     platform.wait(lambda: "another store" in misled.why_not_ready(), lambda: f"{misled.name} does not stop")

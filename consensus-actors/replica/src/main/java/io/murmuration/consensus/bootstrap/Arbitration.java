@@ -55,16 +55,6 @@ public final class Arbitration implements Permit {
         STOPPED
     }
 
-    private static final String MISSING =
-            "its record is missing: mount the folder, or restore the tables. To move datasource to another database,"
-                    + " replace all instances with ones that have its JDBC URL as arbiter.url, and then once more with"
-                    + " datasource. If the record is lost, stop all instances, and start new ones with empty data"
-                    + " directories";
-
-    private static final String SHARED = ": if this cluster has begun on a missing mount, stop all its instances."
-            + " Otherwise give deployments that share an arbiter different cluster names, or delete the record and"
-            + " the backups of a store that is over";
-
     private static final String IMAGE =
             "The replica of this node has less than the record knows, as an old disk image has";
 
@@ -198,16 +188,14 @@ public final class Arbitration implements Permit {
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem().isEmpty() ? whyNoWrite() : calls.problem();
         } else if (record == null) {
-            return hadRecord()
-                    ? MISSING
-                    : ownership.hasOthersBackups ? "it has the backups of another store" + SHARED : "";
+            return ownership.whyNoRecord(note);
         }
         if (note != null) {
             return hadRecord() ? "its record has gone back to generation " + record.generation : "";
         }
         return ownership.isFollowed && record.state == State.CLOSED
                 ? ""
-                : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one" + SHARED;
+                : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one" + Ownership.SHARED;
     }
 
     private String whyNoWrite() {
@@ -372,8 +360,8 @@ public final class Arbitration implements Permit {
 
     /** The arbiter has this record, or none. */
     public void found(@Nullable String version, @Nullable ClusterRecord record, long now) {
-        if (phase == Phase.SERVING && ownership.findsLeftover(note, version, record)) {
-            failed(Ownership.LEFTOVER, now);
+        if (phase == Phase.SERVING && ownership.findsIdleStore(note, version, record)) {
+            failed(Ownership.IDLE_STORE, now);
             return;
         }
         calls.found(version, record, now);
@@ -611,7 +599,7 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         long cluster = seen.cluster();
-        if (ownership.isDisplaced(own, cluster)) {
+        if (ownership.isDisplaced(own, cluster, phase == Phase.SERVING)) {
             stopBesideOtherStore();
             return true;
         } else if (record == null || isCurrent()) {
@@ -651,7 +639,7 @@ public final class Arbitration implements Permit {
             store(noteOf(record));
         }
         settleBackup(record);
-        leadPassing.look(seen, now);
+        leadPassing.look(seen, ownership.isBesideOtherStore(note, seen), now);
         ReplicaFacts store = seen.store();
         if (store != null && store.voters().stream().anyMatch(each -> each.replica() != store.replica())) {
             calls.doubtForming();
@@ -772,7 +760,7 @@ public final class Arbitration implements Permit {
         if (store.level() < FeatureLevel.ARBITER || !isFree) {
             return null;
         }
-        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), own == null ? newStore() : own.store());
+        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), own == null ? random.nextLong() : own.store());
         next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
         return next;
     }
@@ -845,12 +833,8 @@ public final class Arbitration implements Permit {
         effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
     }
 
-    private long newStore() {
-        return Ownership.storeId(effects.wallMicros(), random.nextLong());
-    }
-
     private ClusterRecord first(@Nullable ClusterRecord former, long cluster, long sourceMillis) {
-        ClusterRecord next = ClusterRecord.after(former, cluster, newStore());
+        ClusterRecord next = ClusterRecord.after(former, cluster, random.nextLong());
         next.restoredFrom(sourceMillis);
         next.leaseMillis = settings.leaseMillis();
         next.waitMillis = next.permitMillis();

@@ -19,6 +19,8 @@ final class LeadPassing {
     /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
     private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
 
+    private static final long PAUSED_LEAD_NANOS = 5 * SECOND;
+
     private final RecordCalls calls;
     private final ArbitrationEffects effects;
     private final RandomGenerator random;
@@ -46,14 +48,17 @@ final class LeadPassing {
         }
     }
 
-    void look(Situation seen, long now) {
+    /** @param isPaused whether this node serves nothing, with a lease or without */
+    void look(Situation seen, boolean isPaused, long now) {
         List<ReplicaFacts> replicas = seen.replicas();
         ClusterRecord record = calls.record();
         boolean leads = replicas.stream().anyMatch(ReplicaFacts::leads);
         long patience = record != null && record.leaseMillis > 0 ? record.leaseMillis * MILLI / 4 : UNLEASED_LEAD_NANOS;
+        patience = isPaused ? Math.min(patience, PAUSED_LEAD_NANOS) : patience;
         // The next leader has no permit, so this one uses its own up.
-        boolean isPermitted = record != null && calls.permits(record.cluster, now + record.leaseMillis * MILLI / 20);
-        if (!leads || calls.problem().isEmpty()) {
+        boolean isPermitted =
+                !isPaused && record != null && calls.permits(record.cluster, now + record.leaseMillis * MILLI / 20);
+        if (!leads || (calls.problem().isEmpty() && !isPaused)) {
             workedNanos = now;
             trustsMarks |= calls.problem().isEmpty();
         } else if (now - workedNanos >= patience && !isPermitted) {

@@ -10,10 +10,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ownership {
 
-    static final String LEFTOVER = "it shows a later store that does not run, as the folder under a mount point may:"
-            + " mount the volume. If that store is the real one, stop this instance";
+    private static final String MOUNTS = ": if the volume is away, mount it. If this cluster has begun on a missing"
+            + " mount, stop all its instances, and start new ones with empty data directories";
 
-    private static final int RANDOM_BITS = 20;
+    static final String IDLE_STORE = "it has the record of another store" + MOUNTS;
+
+    static final String SHARED = MOUNTS + ". Otherwise give deployments that share an arbiter different cluster names,"
+            + " or delete the record and the backups of a store that is over";
+
+    private static final String MISSING =
+            "its record is missing: mount the folder, or restore the tables. To move datasource to another database,"
+                    + " replace all instances with ones that have its JDBC URL as arbiter.url, and then once more with"
+                    + " datasource. If the record is lost, stop all instances, and start new ones with empty data"
+                    + " directories";
 
     /** An election takes far less. */
     private static final long STRANDED_NANOS = 30 * RecordCalls.SECOND;
@@ -27,8 +36,8 @@ final class Ownership {
     /** Since when this replica has had no leader, and the arbiter of another store; else null. */
     private @Nullable Long strandedNanos;
 
-    /** Of the record that this node has last found, if that is a leftover; else null. */
-    private @Nullable String versionOfLeftover;
+    /** Of the record that this node has last found, if its store is idle; else null. */
+    private @Nullable String versionOfIdle;
 
     /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
     boolean isFollowed;
@@ -42,31 +51,35 @@ final class Ownership {
         this.calls = calls;
     }
 
-    /** Returns the id of a new store. That of a later one is higher. */
-    static long storeId(long wallMicros, long random) {
-        return (wallMicros / 1_000) << RANDOM_BITS | (random & ((1 << RANDOM_BITS) - 1));
-    }
-
     /**
-     * Returns whether a record is taken for that of an empty store, which has begun on a missing
-     * mount and shows while the volume is away. That is an outage, so the node keeps its replica,
-     * and can hand it over. An earlier store is the real one instead, and so is one that runs.
+     * Returns whether a record is that of another store, which does not run. Nothing shows which of
+     * the two is real: a volume may have been mounted late, or have uncovered an empty store as it
+     * went away. So this counts as an outage, in which the node keeps its replica for a handover.
      */
-    boolean findsLeftover(@Nullable GenerationNote note, @Nullable String version, @Nullable ClusterRecord record) {
-        boolean isLeftover = note != null
+    boolean findsIdleStore(@Nullable GenerationNote note, @Nullable String version, @Nullable ClusterRecord record) {
+        boolean isIdle = note != null
                 && note.isRecorded()
                 && record != null
-                && record.store > note.store()
-                && (versionOfLeftover == null || versionOfLeftover.equals(version));
-        versionOfLeftover = isLeftover ? version : null;
-        return isLeftover;
+                && record.store != note.store()
+                && record.cluster != note.cluster()
+                && (versionOfIdle == null || versionOfIdle.equals(version));
+        versionOfIdle = isIdle ? version : null;
+        return isIdle;
+    }
+
+    /** Returns what an operator has to mend if there is no record; else empty. */
+    String whyNoRecord(@Nullable GenerationNote note) {
+        if (hasOthersBackups) {
+            return "it has the backups of another store" + (hadRecord(note) ? MOUNTS : SHARED);
+        }
+        return hadRecord(note) ? MISSING : "";
     }
 
     /** The node has entered another cluster, or left its own. */
     void forget() {
         othersMark = 0;
         strandedNanos = null;
-        versionOfLeftover = null;
+        versionOfIdle = null;
     }
 
     /** Notes what the members of this node's cluster have found in the same place. */
@@ -98,28 +111,21 @@ final class Ownership {
                 && (calls.record() == null ? hasOthersBackups && !hadRecord(note) : hasForeignRecord(note, cluster));
     }
 
-    /**
-     * Returns whether another store has come in the place of this cluster's record. A cluster that
-     * has never had one may be an older one beside a store of the same name, and goes on.
-     */
-    boolean isDisplaced(@Nullable GenerationNote note, long cluster) {
+    /** Returns whether another store has come in the place of this cluster's record. */
+    boolean isDisplaced(@Nullable GenerationNote note, long cluster, boolean isServing) {
         ClusterRecord record = calls.record();
-        if (record == null) {
-            return calls.isFresh() && hasOthersBackups && (note != null || othersMark != 0);
-        } else if (note != null) {
-            return !record.isOpenFor(cluster) && note.store() != record.store;
+        if (note == null) {
+            return false;
         }
-        return isTaken(null, cluster)
-                && !record.isOver(cluster)
-                && ArbiterMark.findsRecord(othersMark)
-                && !isFoundByOthers();
+        return record == null
+                ? !isServing && calls.isFresh() && hasOthersBackups
+                : !record.isOpenFor(cluster) && note.store() != record.store;
     }
 
-    /**
-     * Returns whether this node must serve nothing, as the other store may be the real one.
-     */
+    /** Returns whether this node must serve nothing, as the other store may be the real one. */
     boolean isBesideOtherStore(@Nullable GenerationNote note, Situation seen) {
-        return versionOfLeftover != null || mayBeEmpty(note, seen);
+        boolean findsBackups = calls.record() == null && hasOthersBackups && hadRecord(note);
+        return versionOfIdle != null || findsBackups || mayBeEmpty(note, seen);
     }
 
     /** A cluster with nodes of milestone 4 has not begun on a missing mount, and goes on. */

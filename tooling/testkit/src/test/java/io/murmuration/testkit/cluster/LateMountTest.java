@@ -65,7 +65,7 @@ class LateMountTest {
     }
 
     @Test
-    void aFolderThatIsMountedLateKeepsItsBackupsAndStopsTheEmptyCluster() throws IOException {
+    void aFolderThatIsMountedLateKeepsItsBackupsAndPausesTheEmptyCluster() throws IOException {
         try (Platform platform = platform(false, "expect = 1\nbackup { every = 1 s, keep = 2 }")) {
             platform.start(1);
             put(platform, "real");
@@ -164,13 +164,12 @@ class LateMountTest {
             platform.stop(misled);
 
             assertThatThrownBy(() -> put(platform, "empty")).hasCauseInstanceOf(CoordinationException.class);
-            assertThat(heir.waiting).contains("if this cluster has begun on a missing mount");
+            assertThat(heir.waiting).contains("If this cluster has begun on a missing mount");
         }
     }
 
     /** Returns the folder under the mount point, in which an empty store has run. */
     private Path leaveEmptyStore(Platform platform) throws IOException {
-        platform.stop(platform.start(1));
         Path covered = Files.createDirectory(top.resolve("covered"));
         mount(covered);
         platform.stop(platform.start(1));
@@ -241,7 +240,41 @@ class LateMountTest {
     }
 
     @Test
-    void aLaterStoreThatRunsStopsAnEarlierOne() throws IOException {
+    void aNewcomerThatFindsTheEmptyStoreTooTakesTheHandover() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            Path covered = leaveEmptyStore(platform);
+            List<Instance> old = platform.start(1);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            mount(covered);
+            Instance next = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+
+            platform.stop(old);
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, next)).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aStopWithoutTheRecordLeavesOneBackup() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            platform.start(1);
+            platform.pass(A_WHILE);
+            folder = Files.createDirectory(top.resolve("emptied"));
+            mount(folder);
+            platform.pass(Duration.ofSeconds(6));
+
+            platform.stop(platform.running);
+
+            assertThat(backups()).hasSize(1);
+        }
+    }
+
+    @Test
+    void anotherStoreThatRunsStopsThisOne() throws IOException {
         try (Platform platform = platform(false, "expect = 1")) {
             Instance early = platform.start(1).get(0);
             List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
@@ -253,7 +286,7 @@ class LateMountTest {
             mount(top.resolve("other"));
             platform.pass(A_WHILE);
 
-            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
+            assertThat(told).anyMatch(each -> each.toString().contains("has stopped at this node"));
         }
     }
 }

@@ -58,6 +58,7 @@ final class ArbiterClient implements ArbiterCalls {
     private volatile String whyNoBackup = "";
     private volatile boolean owesBackup;
     private volatile boolean hadRecord;
+    private volatile boolean hasSavedWithoutRecord;
 
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
@@ -356,14 +357,7 @@ final class ArbiterClient implements ArbiterCalls {
         }
         long before = recordedBeforeLast;
         node.aside(
-                () -> {
-                    Written written = storage.save(last, isFinal, before, progress);
-                    if (isFinal && hadRecord && !backups.hasRecord()) {
-                        // The backup stays, as the record may also have been deleted.
-                        throw new IOException("its record is missing, so the backup may lie under the mount point");
-                    }
-                    return written;
-                },
+                () -> saveBesideRecord(last, isFinal, before, progress),
                 written -> then.accept(new Kept(written, last.revision())),
                 error -> {
                     unsaved = new Unsaved(isFinal, error);
@@ -372,6 +366,18 @@ final class ArbiterClient implements ArbiterCalls {
                     }
                     then.accept(null);
                 });
+    }
+
+    /** Without the record, the volume may be away. It may be deleted too, so one backup is left. */
+    private Written saveBesideRecord(Backup last, boolean isFinal, long before, LongConsumer progress)
+            throws IOException {
+        if (!isFinal || !hadRecord || backups.hasRecord()) {
+            return storage.save(last, isFinal, before, progress);
+        } else if (!hasSavedWithoutRecord) {
+            storage.save(last, true, before, progress);
+            hasSavedWithoutRecord = true;
+        }
+        throw new IOException("its record is missing, so the backup may lie under the mount point");
     }
 
     /** A mounted folder may upload a whole file without progress. A second try only slows that. */
