@@ -134,9 +134,9 @@ final class Ownership {
     }
 
     /**
-     * Returns whether a replica beside another store has long had no leader. No claim or recovery can
-     * continue its cluster, and new instances would join that. A leader only pauses, as it may have
-     * the real store, and goes on when a person has deleted the other.
+     * Returns whether a replica beside another store has long had no leader. No claim or recovery
+     * can continue its cluster, and new instances would join that. A leader only pauses, as it may
+     * have the real store, and goes on when a person has deleted the other.
      */
     boolean isStranded(@Nullable GenerationNote note, Situation seen, long now) {
         ReplicaFacts store = seen.store();
