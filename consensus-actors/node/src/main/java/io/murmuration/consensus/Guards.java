@@ -31,6 +31,7 @@ public final class Guards {
      * have expired. The actor then stops, and the messages that are left are logged as dropped.
      */
     public static <T> Behavior<T> unstashAll(StashBuffer<T> stash, Behavior<T> behavior) {
-        return Behaviors.setup(context -> UnstashGuard.unstashAll(stash, behavior, leadership(context)));
+        return Behaviors.setup(
+                context -> UnstashGuard.unstashAll(stash, behavior, leadership(context), context.getSelf()));
     }
 }

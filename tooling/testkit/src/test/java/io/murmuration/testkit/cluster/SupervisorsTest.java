@@ -16,9 +16,12 @@ import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -183,14 +186,14 @@ class SupervisorsTest {
     }
 
     /** Item 0 unstashes the given items to same. Item 1 and 2 throw, and 3 ends the session. */
-    private Behavior<Integer> unstashing(List<Integer> items) {
+    private Behavior<Integer> unstashing(Supplier<List<Integer>> items) {
         return Behaviors.withStash(
                 9,
                 stash -> Behaviors.receive((context, item) -> {
                     log.add("item " + item);
                     switch (item) {
                         case 0 -> {
-                            items.forEach(stash::stash);
+                            items.get().forEach(stash::stash);
                             return Guards.unstashAll(stash, Behaviors.same());
                         }
                         case 1 -> throw new IllegalArgumentException("as the test wants");
@@ -214,7 +217,7 @@ class SupervisorsTest {
     @Test
     void theRestOfAStashIsGuardedAfterARestartAroundTheGuard() {
         tellChild(
-                Behaviors.supervise(Coordination.guardChild(unstashing(List.of(1, 3, 4))))
+                Behaviors.supervise(Coordination.guardChild(unstashing(() -> List.of(1, 3, 4))))
                         .onFailure(SupervisorStrategy.restart()),
                 List.of(0));
 
@@ -222,8 +225,20 @@ class SupervisorsTest {
     }
 
     @Test
-    void aChildKeepsItsGuardIfAnUnstashingPutsASupervisorBeforeIt() {
-        Behavior<Integer> active = Behaviors.supervise(unstashing(List.of(1)))
+    void theRestOfAStashIsGuardedAfterRestartsInTwoNestedUnstashings() {
+        Iterator<List<Integer>> stashes =
+                List.of(List.of(1, 0), List.of(1, 3, 4)).iterator();
+        tellChild(
+                Behaviors.supervise(Coordination.guardChild(unstashing(stashes::next)))
+                        .onFailure(SupervisorStrategy.restart()),
+                List.of(0));
+
+        assertThat(log).containsExactly("item 0", "item 1", "item 0", "item 1", "item 3");
+    }
+
+    @Test
+    void aChildKeepsItsGuardIfAnUnstashingReordersItsSupervisors() {
+        Behavior<Integer> active = Behaviors.supervise(unstashing(() -> List.of(1)))
                 .onFailure(IllegalStateException.class, SupervisorStrategy.restart());
         Behavior<Integer> idle = Behaviors.receiveMessage(item -> {
             if (item == 2) {
@@ -241,7 +256,7 @@ class SupervisorsTest {
     }
 
     @Test
-    void noticesThatHaveWaitedPassAnInterceptorThatAnUnstashingHasPutBeforeTheGuard() {
+    void noticesThatHaveWaitedPassAnInterceptorAfterARestartWithinAnUnstashing() {
         Duration pause = Duration.ofMillis(500);
         Behavior<Integer> watching = Behaviors.withStash(
                 1,
@@ -277,6 +292,26 @@ class SupervisorsTest {
         cluster.time().advance(Duration.ofSeconds(3));
 
         assertThat(log).containsExactly("item 2", "notice", "notice");
+    }
+
+    @Test
+    void aWorkerGoesOnIfTheSetupOfARestartFailsWithinAnUnstashing() {
+        AtomicInteger starts = new AtomicInteger();
+        Behavior<Integer> body = Behaviors.setup(_ -> {
+            if (starts.incrementAndGet() == 2) {
+                throw new IllegalStateException("as the test wants");
+            }
+            return unstashing(() -> List.of(1, 4));
+        });
+        Duration pause = Duration.ofMillis(500);
+        ActorRef<Integer> worker = worker(Behaviors.supervise(Behaviors.supervise(body)
+                        .onFailure(IllegalArgumentException.class, SupervisorStrategy.restart()))
+                .onFailure(Exception.class, SupervisorStrategy.restartWithBackoff(pause, pause, 0)));
+
+        List.of(0, 5).forEach(worker::tell);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 0", "item 1", "item 4", "item 5");
     }
 
     private Behavior<Integer> guardedAgain(List<Integer> depths) {

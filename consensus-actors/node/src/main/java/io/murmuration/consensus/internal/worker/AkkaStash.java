@@ -47,6 +47,7 @@ final class AkkaStash {
     private static final Field DEADLINE = field(RestartSupervisor.class, "deadline");
     private static final Field QUEUED = field(ActorCell.class, "terminatedQueued");
     private static final Field BEHAVIOR = field(ActorAdapter.class, "behavior");
+    private static final Field RECEIVER = field(StashBufferImpl.class, "currentBehaviorWhenUnstashInProgress");
     private static final String HANDLING = "$HandlingCommands";
 
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
@@ -98,8 +99,7 @@ final class AkkaStash {
         @Override
         public Behavior<Object> apply(TypedActorContext<Object> context) {
             if (leadership.isValid()) {
-                // An unstashing to same can have put the supervisor before the child's guard.
-                return ofChild == null ? initial : LeadershipInterceptor.around(initial, ofChild);
+                return initial;
             } else if (ofChild != null) {
                 ofChild.region.expired(ofChild);
             }
@@ -118,20 +118,17 @@ final class AkkaStash {
 
     /**
      * Guards the stashes that Akka keeps for an actor: those of its persistence, and that of a
-     * backoff. Akka empties each within one message, and offers no place for a check between two. Nor
-     * does it between a failure and the {@code setup} of its restart, which is guarded here too.
+     * backoff. Akka empties each within one message, and offers no place for a check between two.
      *
      * @param isHeld whether messages wait before a guard. Only the stash of effects then fills as a
      *     rule, and the others are left alone while they are empty
      */
     static void guardStashes(ActorContext<?> actor, Leadership leadership, boolean isHeld) {
+        guardRestarts(actor.currentBehavior(), leadership);
         for (Behavior<?> each = actor.currentBehavior();
                 each instanceof InterceptorImpl<?, ?> outer;
                 each = outer.nestedBehavior()) {
             Object interceptor = outer.interceptor();
-            if (interceptor instanceof EntityGuard) {
-                guardRestarts(outer.nestedBehavior(), leadership);
-            }
             if (isOfPersistence(interceptor)) {
                 Way way = WAYS.get(interceptor.getClass());
                 Object state = Objects.requireNonNull(read(way.state(), interceptor));
@@ -319,11 +316,8 @@ final class AkkaStash {
 
     /** Gives a signal to the behavior behind the guard of an actor. */
     static Behavior<Object> signal(TypedActorContext<Object> actor, Signal signal) {
-        var outer = (InterceptorImpl<?, ?>) actor.asScala().currentBehavior();
-        while (!(outer.interceptor() instanceof EntityGuard)) {
-            outer = (InterceptorImpl<?, ?>) outer.nestedBehavior();
-        }
-        return Behavior.interpretSignal(outer.nestedBehavior().unsafeCast(), actor, signal);
+        Behavior<?> inside = ((InterceptorImpl<?, ?>) actor.asScala().currentBehavior()).nestedBehavior();
+        return Behavior.interpretSignal(inside.unsafeCast(), actor, signal);
     }
 
     /**
@@ -332,19 +326,30 @@ final class AkkaStash {
      * @return the behavior of the actor, with its guard
      */
     static Behavior<Object> become(TypedActorContext<Object> actor, EntityGuard guard, Behavior<Object> next) {
-        boolean hasGuard = Behavior.existsInStack(
-                next, each -> each instanceof InterceptorImpl<?, ?> outer && guard.equals(outer.interceptor()));
-        Behavior<Object> whole = hasGuard ? next : behind(guard, actor.asScala().currentBehavior(), next);
+        Behavior<Object> whole = new InterceptorImpl<>(guard, without(guard, next));
         write(BEHAVIOR, cellOf(actor).actor(), whole);
         return whole;
     }
 
-    /** An interceptor around an unstashing to {@code same} comes to stand before the guard. */
-    @SuppressWarnings("unchecked") // Each takes what the guard passes on.
-    private static Behavior<Object> behind(EntityGuard guard, Behavior<Object> whole, Behavior<Object> next) {
-        var outer = (InterceptorImpl<Object, Object>) whole;
-        return outer.replaceNested(
-                guard.equals(outer.interceptor()) ? next : behind(guard, outer.nestedBehavior(), next));
+    /**
+     * Takes a guard out of the behavior that it returns. An unstashing to {@code same} returns the
+     * whole actor, and Akka would keep that inner copy, with other interceptors before it.
+     */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Each takes what the guard passes on.
+    static Behavior<Object> without(Object guard, Behavior<Object> next) {
+        if (!(next instanceof InterceptorImpl<?, ?> any)) {
+            return next;
+        }
+        var outer = (InterceptorImpl<Object, Object>) any;
+        Behavior<Object> nested = without(guard, outer.nestedBehavior());
+        return guard.equals(outer.interceptor())
+                ? nested
+                : nested == outer.nestedBehavior() ? next : outer.replaceNested(nested);
+    }
+
+    /** Returns the behavior that gets the next element of a stash which is being emptied. */
+    static Behavior<?> receiverOf(StashBufferImpl<?> stash) {
+        return read(RECEIVER, stash) instanceof Behavior<?> receiver ? receiver : Behaviors.same();
     }
 
     /** Returns whether a supervisor waits for the end of this child before its restart. */

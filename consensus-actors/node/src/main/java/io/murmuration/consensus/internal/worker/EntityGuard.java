@@ -340,7 +340,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        return resume(context, guard(context, message, target));
+        return resume(context, AkkaStash.without(this, guard(context, message, target)));
     }
 
     private Behavior<Object> guard(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
@@ -485,8 +485,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     default -> target.apply(context, message);
                 },
                 context);
-        // An unstashing to same enters the next behavior before it is the current one.
-        AkkaStash.guardRestarts(next, run.leadership);
         if (AkkaStash.isStranded(context.asScala().currentBehavior(), message, next)) {
             throw AkkaStash.stranded();
         }
@@ -632,7 +630,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-        Behavior<Object> next = guard(context, signal, target);
+        Behavior<Object> next = AkkaStash.without(this, guard(context, signal, target));
         return signal instanceof PostStop ? next : resume(context, next);
     }
 

@@ -26,34 +26,25 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipInterceptor.class);
 
-    /** The guard that this thread has entered last. */
-    private static final ThreadLocal<@Nullable LeadershipInterceptor> ENTERED = new ThreadLocal<>();
+    /** The actor that this thread has entered through its guard. */
+    private static final ThreadLocal<@Nullable ActorRef<?>> GUARDED = new ThreadLocal<>();
 
     private final SlotRun run;
     private final BusyThreads busy;
-    private final ActorRef<?> actor;
     private boolean hasDropped;
 
-    /** Whether a supervisor around it has restarted the actor. */
-    private boolean isReplaced;
-
-    private LeadershipInterceptor(SlotRun run, ActorRef<?> actor) {
+    private LeadershipInterceptor(SlotRun run) {
         super(Object.class);
         this.run = run;
-        this.actor = actor;
         busy = run.busy();
     }
 
     static <M> Behavior<M> around(Behavior<M> behavior, SlotRun run) {
         Behavior<Object> any = behavior.unsafeCast();
         // Guards would pile up. Akka's way against that drops the outer one, which a restart needs.
-        return Behaviors.setup(context -> {
-                    LeadershipInterceptor outer = ENTERED.get();
-                    ActorRef<?> self = context.getSelf();
-                    return outer != null && outer.actor.equals(self) && !outer.isReplaced
-                            ? any
-                            : Behaviors.intercept(() -> new LeadershipInterceptor(run, self), any);
-                })
+        return Behaviors.setup(context -> context.getSelf().equals(GUARDED.get())
+                        ? any
+                        : Behaviors.intercept(() -> new LeadershipInterceptor(run), any))
                 .narrow();
     }
 
@@ -106,12 +97,6 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         throw stranded;
     }
 
-    /** A restart within an unstashing to {@code same} puts a new guard inside the former one. */
-    @Override
-    public boolean isSame(BehaviorInterceptor<Object, Object> other) {
-        return equals(other) || (isReplaced && ((Object) other) instanceof LeadershipInterceptor);
-    }
-
     /** The end of a backoff is a signal too, with which Akka runs the setup and its stash. */
     static boolean beginsWork(Signal signal) {
         return !(signal instanceof PostStop || signal instanceof PreRestart);
@@ -132,7 +117,6 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
         if (beginsWork(signal) && !run.leadership.isValid()) {
             return expired();
         }
-        isReplaced |= signal instanceof PreRestart;
         busy.enter(signal);
         return run(context, () -> target.apply(context, signal));
     }
@@ -143,13 +127,11 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
      */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
         run.begin(run);
-        LeadershipInterceptor outer = ENTERED.get();
-        ENTERED.set(this);
+        ActorRef<?> outer = GUARDED.get();
+        GUARDED.set(context.asJava().getSelf());
         try {
             AkkaStash.guardStashes(context.asScala(), run.leadership, false);
-            AkkaStash.guardRestarts(context.asScala().currentBehavior(), run.leadership);
-            Behavior<Object> next = Behavior.start(code.get(), context);
-            AkkaStash.guardRestarts(next, run.leadership);
+            Behavior<Object> next = AkkaStash.without(this, Behavior.start(code.get(), context));
             // The guard of a stash may have stopped it.
             return Behavior.isAlive(next) || run.leadership.isValid() ? next : expired();
         } catch (Exception e) {
@@ -160,7 +142,8 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
                 if (printable instanceof UnstashException<?> failure) {
                     // A supervisor around this guard resumes with that behavior.
                     Behavior<Object> failed = failure.behavior().unsafeCast();
-                    throw new UnstashException<>(failure.cause(), new InterceptorImpl<>(this, failed));
+                    throw new UnstashException<>(
+                            failure.cause(), new InterceptorImpl<>(this, AkkaStash.without(this, failed)));
                 } else if (printable instanceof RuntimeException unchecked) {
                     throw unchecked;
                 }
@@ -172,7 +155,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
                     printable);
             return Behaviors.stopped();
         } finally {
-            ENTERED.set(outer);
+            GUARDED.set(outer);
             run.end();
         }
     }

@@ -7,6 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.StashBufferImpl;
 import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
@@ -52,6 +53,11 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         }
     }
 
+    /** Ends Akka's loop over a stash. */
+    private static final class SessionEnded extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(UnstashGuard.class);
 
     private final Leadership leadership;
@@ -66,6 +72,8 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     /** It stays meanwhile, as a restart within the unstashing would take an inner guard away. */
     private boolean isUnstashing = true;
 
+    private boolean isLeftOut;
+
     /** Whether a supervisor around it has restarted the actor. */
     private boolean isReplaced;
 
@@ -79,14 +87,18 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         this.stash = stash;
     }
 
-    public static <M> Behavior<M> unstashAll(StashBuffer<M> stash, Behavior<M> behavior, Leadership leadership) {
-        return unstashAll(stash, behavior, new UnstashGuard(leadership, stash, false));
+    public static <M> Behavior<M> unstashAll(
+            StashBuffer<M> stash, Behavior<M> behavior, Leadership leadership, ActorRef<?> actor) {
+        return unstashAll(stash, behavior, new UnstashGuard(leadership, stash, false), actor);
     }
 
-    private static <M> Behavior<M> unstashAll(StashBuffer<M> stash, Behavior<M> behavior, UnstashGuard guard) {
+    private static <M> Behavior<M> unstashAll(
+            StashBuffer<M> stash, Behavior<M> behavior, UnstashGuard guard, ActorRef<?> actor) {
         Behavior<Object> any = behavior.unsafeCast();
         try {
-            return stash.unstashAll(Behaviors.intercept(() -> guard, any).narrow());
+            return stash.unstash(Behaviors.intercept(() -> guard, any).narrow(), stash.size(), guard::admit);
+        } catch (SessionEnded ended) {
+            return drop(actor, stash, stash.size() + 1).narrow();
         } catch (Throwable e) {
             // The supervisor that catches this may be gone when the actor returns.
             EntityGuard.unstashingFailed(e instanceof UnstashException<?> wrapper ? wrapper.cause() : e);
@@ -96,9 +108,22 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         }
     }
 
+    /** Runs before each element. Akka leaves this guard out of an unstashing to {@code same}. */
+    private <M> M admit(M element) {
+        if (isLeftOut && !leadership.isValid()) {
+            throw new SessionEnded();
+        } else if (stash instanceof StashBufferImpl<?> plain) {
+            // The guard around the actor sees a new supervisor only after the unstashing.
+            AkkaStash.guardRestarts(AkkaStash.receiverOf(plain), leadership);
+        }
+        return element;
+    }
+
     @Override
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
         Behavior<Object> started = target.start(context);
+        isLeftOut = started == Behaviors.same();
         EntityGuard.unstashesTo(started);
         return note(started);
     }
@@ -121,8 +146,6 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     private Behavior<Object> note(Behavior<Object> next) {
         current = next == Behaviors.same() || Behavior.isUnhandled(next) ? current : next;
-        // The guard around the actor sees a new supervisor only after the unstashing.
-        AkkaStash.guardRestarts(next, leadership);
         return next;
     }
 
@@ -189,7 +212,8 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
                         unstashAll(
                                 (StashBuffer<Object>) stash,
                                 (Behavior<Object>) arguments[0],
-                                new UnstashGuard(leadership, stash, true));
+                                new UnstashGuard(leadership, stash, true),
+                                actor.self());
                     default -> method.invoke(stash, arguments);
                 };
             } catch (InvocationTargetException e) {
