@@ -114,13 +114,13 @@ public final class Arbitration implements Permit {
         this.settings = settings;
         this.random = random;
         process = random.nextLong();
-        this.note = cluster == 0 ? null : note;
         effects = start.effects();
         calls = new RecordCalls(effects, random, start.nowNanos());
         if (note != null && note.kind() == Kind.HELD) {
             calls.wasForming(note);
         }
         ownership = new Ownership(settings.place(), calls);
+        leftIn(cluster, note);
         grounds = new Grounds(settings, calls);
         survival = new Survival(calls, effects);
         leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
@@ -131,6 +131,15 @@ public final class Arbitration implements Permit {
         lookAroundNanos = start.nowNanos();
         testNanos = start.nowNanos();
         buildNanos = start.nowNanos();
+    }
+
+    /** Takes the note of the node's files. */
+    private void leftIn(long cluster, @Nullable GenerationNote left) {
+        boolean isHeard = cluster != 0 && left != null && left.kind() == Kind.HEARD;
+        note = cluster == 0 || isHeard ? null : left;
+        if (isHeard) {
+            ownership.recall(left);
+        }
     }
 
     /** Where and when a node starts. */
@@ -161,8 +170,9 @@ public final class Arbitration implements Permit {
         return calls.isKnown() && calls.record() == null && Grounds.hasOlder(seen.fleet());
     }
 
+    /** Returns the note that the node's files should have. */
     public @Nullable GenerationNote note() {
-        return note;
+        return note == null ? ownership.heard(seen.cluster()) : note;
     }
 
     /** Returns when the backup was taken that alone has a restored state; 0 for none. */
@@ -536,7 +546,7 @@ public final class Arbitration implements Permit {
             notBuilt = why;
             buildNanos = now + BUILD_AGAIN_NANOS;
             claimed = null;
-            note = cluster == 0 ? null : left;
+            leftIn(cluster, left);
             seen = new Situation(cluster, List.of(), seen.fleet(), seen.survey());
             phase = Phase.STARTING;
             proceed(now);

@@ -31,6 +31,8 @@ public record GenerationNote(
         RECORDED('r'),
         /** The same, but it has let no command in yet, and an only voter lets none in unasked. */
         HELD('h'),
+        /** The node has not seen the record, but a member has. The store is that one's mark. */
+        HEARD('m'),
         /** The node has built the cluster from its replica, and no record names it yet. */
         UNCLAIMED('u'),
         /** The same for a cluster from a backup or an empty store, which can be built again. */
@@ -68,6 +70,11 @@ public record GenerationNote(
     /** Returns whether there is a note, and a person has made its cluster. */
     public static boolean isRestored(@Nullable GenerationNote note) {
         return note != null && note.kind == Kind.RESTORED;
+    }
+
+    /** Returns whether there is a note, and the node has only heard of the record. */
+    public static boolean isHeard(@Nullable GenerationNote note) {
+        return note != null && note.kind == Kind.HEARD;
     }
 
     /** Returns whether a record has named the cluster, and its replica may run. */

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.bootstrap;
 
+import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.group.ReplicaFacts;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,18 @@ final class Ownership {
                 othersMark = mark;
             }
         }
+    }
+
+    /** Returns the note that keeps this through a restart; null if no member has found a record. */
+    @Nullable
+    GenerationNote heard(long cluster) {
+        return othersMark == 0 || cluster == 0
+                ? null
+                : new GenerationNote(Kind.HEARD, place, othersMark, 0, cluster, "");
+    }
+
+    void recall(GenerationNote heard) {
+        othersMark = heard.place() == place ? heard.store() : 0;
     }
 
     /** A note counts only if it was made at this arbiter. */

@@ -224,7 +224,18 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
                 core.restored(files.cluster(), process.nowNanos());
             }
             input.accept(core, process.nowNanos());
+            noteWhatWasHeard();
             report();
+        }
+    }
+
+    private void noteWhatWasHeard() {
+        GenerationNote known = core.note();
+        if (known != null
+                && GenerationNote.isHeard(known)
+                && !known.equals(files.note())
+                && (files.note() == null || GenerationNote.isHeard(files.note()))) {
+            note(known);
         }
     }
 

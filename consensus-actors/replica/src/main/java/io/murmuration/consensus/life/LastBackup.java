@@ -83,7 +83,8 @@ final class LastBackup {
 
     private void ended(int number, @Nullable StoredBackup stored) {
         boolean isEarly = untilNanos - process.nowNanos() > patienceNanos / 2;
-        if (stored == null && number == tries && frozen.mayRepeat(isEarly) && hasTime()) {
+        boolean repeats = stored == null ? frozen.mayRepeat(isEarly) : stored.isAstray();
+        if (repeats && number == tries && hasTime()) {
             tries++;
             process.after(PAUSE, () -> {
                 open--;

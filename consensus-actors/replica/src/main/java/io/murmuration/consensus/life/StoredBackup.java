@@ -7,6 +7,11 @@ public interface StoredBackup {
 
     Saved saved();
 
+    /** Returns whether it lies where the record is missing, as under a mount point. */
+    default boolean isAstray() {
+        return false;
+    }
+
     /** Deletes the older backups that are no longer kept. */
     void deleteSurplus();
 

@@ -259,6 +259,29 @@ class LateMountTest {
     }
 
     @Test
+    void anHeirThatRestartsInAnOutageCreatesNoRecordUnderTheMountPoint() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            List<Instance> old = platform.start(1);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            Path covered = Files.createDirectory(top.resolve("covered"));
+            mount(covered);
+            Instance heir = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+            platform.stop(old);
+
+            platform.crash(List.of(heir));
+            Instance again = platform.restart(heir);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(covered).isDirectoryNotContaining("glob:**.record@record");
+            mount(folder);
+            platform.pass(A_WHILE);
+            assertThat(read(platform, again)).isEqualTo("real");
+        }
+    }
+
+    @Test
     void aStopWithoutTheRecordLeavesOneBackup() throws IOException {
         try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
             platform.start(1);

@@ -58,7 +58,9 @@ final class ArbiterClient implements ArbiterCalls {
     private volatile String whyNoBackup = "";
     private volatile boolean owesBackup;
     private volatile boolean hadRecord;
-    private volatile boolean hasSavedWithoutRecord;
+
+    /** The final backup, if it was written while the record was missing. */
+    private volatile @Nullable Written astray;
 
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
@@ -335,7 +337,7 @@ final class ArbiterClient implements ArbiterCalls {
             missing = backup.head().missing();
             Written next = replaces && extra != null ? written.replacing(extra) : written;
             extra = isAwaited() ? written.saved() : null;
-            node.execute(() -> saved.accept(new Kept(next, backup.revision())));
+            node.execute(() -> saved.accept(new Kept(next, backup.revision(), false)));
             return backups.locate(next.saved().file());
         }
     }
@@ -353,31 +355,27 @@ final class ArbiterClient implements ArbiterCalls {
         } else if (triesOfLast == 2) {
             LOG.warn(
                     "the stop waits for the arbiter to take its backup: reason={}",
-                    unsaved == null ? "it is silent" : unsaved.reason());
+                    astray != null ? "its record is missing" : unsaved == null ? "it is silent" : unsaved.reason());
         }
         long before = recordedBeforeLast;
-        node.aside(
-                () -> saveBesideRecord(last, isFinal, before, progress),
-                written -> then.accept(new Kept(written, last.revision())),
-                error -> {
-                    unsaved = new Unsaved(isFinal, error);
-                    if (!(error instanceof IOException)) {
-                        LOG.error("the last backup has failed", error);
-                    }
-                    then.accept(null);
-                });
+        node.aside(() -> saveBesideRecord(last, isFinal, before, progress), then::accept, error -> {
+            unsaved = new Unsaved(isFinal, error);
+            if (!(error instanceof IOException)) {
+                LOG.error("the last backup has failed", error);
+            }
+            then.accept(null);
+        });
     }
 
     /** Without the record, the volume may be away. It may be deleted too, so one backup is left. */
-    private Written saveBesideRecord(Backup last, boolean isFinal, long before, LongConsumer progress)
-            throws IOException {
-        if (!isFinal || !hadRecord || backups.hasRecord()) {
-            return storage.save(last, isFinal, before, progress);
-        } else if (!hasSavedWithoutRecord) {
-            storage.save(last, true, before, progress);
-            hasSavedWithoutRecord = true;
+    private Kept saveBesideRecord(Backup last, boolean isFinal, long before, LongConsumer progress) throws IOException {
+        boolean isAstray = isFinal && hadRecord && !backups.hasRecord();
+        Written written = isAstray ? astray : null;
+        if (written == null) {
+            written = storage.save(last, isFinal, before, progress);
+            astray = isAstray ? written : null;
         }
-        throw new IOException("its record is missing, so the backup may lie under the mount point");
+        return new Kept(written, last.revision(), isAstray);
     }
 
     /** A mounted folder may upload a whole file without progress. A second try only slows that. */
@@ -401,10 +399,17 @@ final class ArbiterClient implements ArbiterCalls {
     private final class Kept implements StoredBackup {
         private final Written written;
         private final long revision;
+        private final boolean isAstray;
 
-        Kept(Written written, long revision) {
+        Kept(Written written, long revision, boolean isAstray) {
             this.written = written;
             this.revision = revision;
+            this.isAstray = isAstray;
+        }
+
+        @Override
+        public boolean isAstray() {
+            return isAstray;
         }
 
         @Override
