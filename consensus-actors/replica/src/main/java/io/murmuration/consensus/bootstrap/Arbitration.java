@@ -135,10 +135,10 @@ public final class Arbitration implements Permit {
 
     /** Takes the note of the node's files. */
     private void leftIn(long cluster, @Nullable GenerationNote left) {
-        boolean isHeard = cluster != 0 && left != null && left.kind() == Kind.HEARD;
-        note = cluster == 0 || isHeard ? null : left;
-        if (isHeard) {
-            ownership.recall(left);
+        note = cluster == 0 ? null : left;
+        if (note != null && note.kind() == Kind.HEARD) {
+            ownership.recall(note);
+            note = null;
         }
     }
 
@@ -362,8 +362,10 @@ public final class Arbitration implements Permit {
      *
      * @param isListed whether milestone 4 has listed a cluster after the record's
      * @param isForeign whether it has no record, but backups that this cluster does not continue
+     * @param isElsewhere whether the path leads to another folder than when it had the own record
      */
-    public void beside(boolean isListed, boolean isForeign) {
+    public void beside(boolean isListed, boolean isForeign, boolean isElsewhere) {
+        ownership.isElsewhere = isElsewhere;
         ownership.isFollowed = isListed;
         ownership.hasOthersBackups = isForeign;
     }

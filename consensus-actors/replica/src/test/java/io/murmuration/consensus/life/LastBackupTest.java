@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LastBackupTest {
 
-    private final StoredBackup stored = proxy(StoredBackup.class, (self, method, arguments) -> null);
+    private final StoredBackup stored = proxy(StoredBackup.class, (self, method, arguments) -> false);
     private final List<Runnable> timers = new ArrayList<>();
     private final List<Consumer<StoredBackup>> tries = new ArrayList<>();
     private final List<Boolean> outcomes = new ArrayList<>();

@@ -281,6 +281,36 @@ class LateMountTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStorePausesWhileItsVolumeUncoversAnOldCopy(boolean hasCopyRun) throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.stop(platform.start(1));
+            Path covered = top.resolve("covered");
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, covered.resolve(folder.relativize(file)));
+                }
+            }
+            if (hasCopyRun) {
+                mount(covered);
+                platform.stop(platform.start(1));
+                mount(folder);
+            }
+            Instance real = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+
+            mount(covered);
+            platform.pass(A_WHILE.multipliedBy(3));
+            assertThat(real.waiting).contains("if the volume is away, mount it");
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, real)).isEqualTo("real");
+        }
+    }
+
     @Test
     void aStopWithoutTheRecordLeavesOneBackup() throws IOException {
         try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
