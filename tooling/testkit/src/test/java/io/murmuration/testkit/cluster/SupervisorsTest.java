@@ -314,6 +314,42 @@ class SupervisorsTest {
         assertThat(log).containsExactly("item 0", "item 1", "item 4", "item 5");
     }
 
+    /** Item 10 unstashes to a behavior, 11 and 12 to same. 13 begins a state with a backoff. */
+    private Behavior<Integer> batches() {
+        Duration pause = Duration.ofMillis(200);
+        return Behaviors.withStash(
+                9,
+                stash -> Behaviors.receiveMessage(item -> {
+                    if (item >= 10 && item <= 12) {
+                        List.of(List.of(4), List.of(1), List.of(13, 2, 5))
+                                .get(item - 10)
+                                .forEach(stash::stash);
+                        return Guards.unstashAll(stash, item == 10 ? batches() : Behaviors.same());
+                    } else if (item == 13) {
+                        return Behaviors.supervise(batches())
+                                .onFailure(
+                                        IllegalStateException.class,
+                                        SupervisorStrategy.restartWithBackoff(pause, pause, 0));
+                    }
+                    log.add("item " + item);
+                    return switch (item) {
+                        case 1 -> throw new IllegalArgumentException("as the test wants");
+                        case 2 -> throw new IllegalStateException("as the test wants");
+                        default -> Behaviors.same();
+                    };
+                }));
+    }
+
+    @Test
+    void theGuardOfAnEarlierUnstashingThatHasOutlastedARestartDropsNothing() {
+        ActorRef<Integer> worker = worker(Behaviors.supervise(batches()).onFailure(SupervisorStrategy.restart()));
+
+        List.of(10, 11, 12).forEach(worker::tell);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 4", "item 1", "item 2", "item 5");
+    }
+
     private Behavior<Integer> guardedAgain(List<Integer> depths) {
         return Coordination.guardChild(Behaviors.receiveMessage(_ -> {
             depths.add(new Throwable().getStackTrace().length);

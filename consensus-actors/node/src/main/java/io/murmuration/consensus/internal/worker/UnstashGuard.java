@@ -152,6 +152,8 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        // It outlasts a restart within an unstashing to same, which returns the whole actor.
+        isReplaced = false;
         return pass(context, message, () -> target.apply(context, message));
     }
 
