@@ -362,10 +362,8 @@ public final class Arbitration implements Permit {
      *
      * @param isListed whether milestone 4 has listed a cluster after the record's
      * @param isForeign whether it has no record, but backups that this cluster does not continue
-     * @param isElsewhere whether the path leads to another folder than when it had the own record
      */
-    public void beside(boolean isListed, boolean isForeign, boolean isElsewhere) {
-        ownership.isElsewhere = isElsewhere;
+    public void beside(boolean isListed, boolean isForeign) {
         ownership.isFollowed = isListed;
         ownership.hasOthersBackups = isForeign;
     }

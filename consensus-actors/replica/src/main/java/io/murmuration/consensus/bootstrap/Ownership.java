@@ -46,9 +46,6 @@ final class Ownership {
     /** Whether the arbiter has no record, but backups that this cluster does not continue. */
     boolean hasOthersBackups;
 
-    /** Whether the path leads to another folder than when it had this cluster's record. */
-    boolean isElsewhere;
-
     /** @param place a hash of where the arbiter is */
     Ownership(int place, RecordCalls calls) {
         this.place = place;
@@ -58,18 +55,22 @@ final class Ownership {
     /**
      * Returns whether a record is that of another store, which does not run. Nothing shows which of
      * the two is real: a volume may have been mounted late, or have uncovered an empty store as it
-     * went away. So this counts as an outage, in which the node keeps its replica for a handover. A
-     * copy of the own store in another folder is such a store too, unless it knows this cluster.
+     * went away. So this counts as an outage, in which the node keeps its replica for a handover.
      */
     boolean findsIdleStore(@Nullable GenerationNote note, @Nullable String version, @Nullable ClusterRecord record) {
         boolean isIdle = note != null
                 && note.isRecorded()
                 && record != null
-                && (record.store != note.store() || (isElsewhere && !record.isOver(note.cluster())))
+                && (record.store != note.store() || isFork(record, note))
                 && record.cluster != note.cluster()
                 && (versionOfIdle == null || versionOfIdle.equals(version));
         versionOfIdle = isIdle ? version : null;
         return isIdle;
+    }
+
+    /** A copy of the own store that has gone on without this cluster is another store too. */
+    private static boolean isFork(ClusterRecord record, GenerationNote note) {
+        return record.generation >= note.generation() && !record.isOver(note.cluster());
     }
 
     /** Returns what an operator has to mend if there is no record; else empty. */

@@ -15,9 +15,8 @@ public interface ArbiterCalls {
      * @param isOver whether a list of an earlier release says that the node's files are outdated
      * @param isFollowed whether that list has a cluster after that of the record
      * @param isForeign whether there is no record, but backups that the cluster does not continue
-     * @param isElsewhere whether the path leads to another folder than when it had the own record
      */
-    record Beside(boolean isOver, boolean isFollowed, boolean isForeign, boolean isElsewhere) {}
+    record Beside(boolean isOver, boolean isFollowed, boolean isForeign) {}
 
     /** Takes the answers. */
     interface Answers {

@@ -310,7 +310,7 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
             }
             unnoted = 0;
             foundVersion = version;
-            own.beside(beside.isFollowed(), beside.isForeign(), beside.isElsewhere());
+            own.beside(beside.isFollowed(), beside.isForeign());
             own.found(version, record, now);
         });
     }

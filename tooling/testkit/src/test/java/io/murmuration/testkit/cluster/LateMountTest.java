@@ -283,7 +283,7 @@ class LateMountTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStorePausesWhileItsVolumeUncoversAnOldCopy(boolean hasCopyRun) throws IOException {
+    void aStorePausesForACopyThatHasRunAndEntersItselfInAnOlderOne(boolean hasCopyRun) throws IOException {
         try (Platform platform = platform(true, "expect = 1")) {
             platform.stop(platform.start(1));
             Path covered = top.resolve("covered");
@@ -303,11 +303,14 @@ class LateMountTest {
 
             mount(covered);
             platform.pass(A_WHILE.multipliedBy(3));
-            assertThat(real.waiting).contains("if the volume is away, mount it");
-            mount(folder);
-            platform.pass(A_WHILE);
+            if (hasCopyRun) {
+                assertThat(real.waiting).contains("if the volume is away, mount it");
+                mount(folder);
+                platform.pass(A_WHILE);
+            }
 
-            assertThat(read(platform, real)).isEqualTo("real");
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
         }
     }
 

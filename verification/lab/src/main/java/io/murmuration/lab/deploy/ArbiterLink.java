@@ -155,7 +155,7 @@ final class ArbiterLink implements ArbiterCalls {
         answers.found(
                 stored.map(Arbiter.Stored::version).orElse(null),
                 stored.map(each -> ClusterRecord.decode(each.bytes())).orElse(null),
-                new Beside(false, false, false, false));
+                new Beside(false, false, false));
     }
 
     @Override

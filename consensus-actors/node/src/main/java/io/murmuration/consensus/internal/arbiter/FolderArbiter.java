@@ -18,7 +18,6 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -274,11 +273,6 @@ public final class FolderArbiter implements Arbiter {
         long bytes = stalled.stream().mapToLong(each -> each.toFile().length()).sum();
         delete(stalled, name, TEMPORARY);
         return bytes;
-    }
-
-    /** Returns what tells the folder from one that is mounted in its place; null for nothing. */
-    public @Nullable Object identity() throws IOException {
-        return Files.readAttributes(folder, BasicFileAttributes.class).fileKey();
     }
 
     public long sizeOf(String file) throws IOException {

@@ -68,9 +68,6 @@ final class ArbiterClient implements ArbiterCalls {
     /** The cluster in that record; 0 if there is none, or it is of another store. */
     private volatile long recorded;
 
-    /** The identity of the folder that has last had the record of this node's cluster. */
-    private volatile @Nullable Object home;
-
     /** The cluster that has found no backups of others; 0 for none. */
     private volatile long heir;
 
@@ -147,20 +144,10 @@ final class ArbiterClient implements ArbiterCalls {
             boolean isOver = unnoted != 0 && !isNamed && backups.clusters().isOver(unnoted);
             boolean isFollowed = record != null && backups.clusters().isFollowed(record.cluster());
             boolean isForeign = record == null && cluster != 0 && areBackupsForeign(cluster);
-            Beside beside = new Beside(isOver, isFollowed, isForeign, record != null && isElsewhere(record, cluster));
+            Beside beside = new Beside(isOver, isFollowed, isForeign);
             testAtFirst();
             return () -> answers.found(stored == null ? null : stored.version(), record, beside);
         });
-    }
-
-    private boolean isElsewhere(ClusterRecord record, long cluster) throws IOException {
-        Object found = folderIdentity();
-        home = record.cluster() == cluster ? found : home;
-        return home != null && !Objects.equals(home, found);
-    }
-
-    private @Nullable Object folderIdentity() throws IOException {
-        return arbiter instanceof FolderArbiter folder ? folder.identity() : null;
     }
 
     /** This takes several calls, after which the answer of a slow arbiter is too old to act on. */
@@ -195,10 +182,6 @@ final class ArbiterClient implements ArbiterCalls {
                 heir = 0;
             }
             Optional<String> next = backups.swapRecord(version, record);
-            if (next.isPresent()) {
-                // A leader renews the record without reading it.
-                home = folderIdentity();
-            }
             return () -> answers.swapped(next.orElse(null));
         });
     }
