@@ -97,7 +97,7 @@ final class DeploymentBugs {
                     .at("bootstrap.Arbitration", " && record.testedIndex >= index", "")
                     .foundBy("HEIR_CAN_SAVE"),
             Bug.of("arbiter", "the final backup is tried once")
-                    .at("life.LastBackup", "frozen.mayRepeat(isEarly) && hasTime()", "!frozen.mayRepeat(isEarly)")
+                    .at("life.LastBackup", "? frozen.mayRepeat(isEarly)", "? !frozen.mayRepeat(isEarly)")
                     .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
