@@ -58,6 +58,11 @@ public final class ArbiterMark {
         return findsRecord(mark) && (mark & AWAY) == 0;
     }
 
+    /** Returns whether the mark tells its place from others by one byte alone. */
+    static boolean isShort(long mark) {
+        return mark != 0 && (mark & PLACE_DETAIL) == 0;
+    }
+
     static boolean haveSamePlace(long one, long other) {
         return agree(one, other, PLACE, PLACE_DETAIL);
     }

@@ -492,6 +492,11 @@ public final class Arbitration implements Permit {
         return calls.isKnown() && !hadRecord() && !isCurrent();
     }
 
+    /** Returns whether this node knows that its cluster has a record in this arbiter. */
+    public boolean expectsRecord() {
+        return hadRecord() || isCurrent();
+    }
+
     /** Returns whether the next cluster finds the final backup of this one without a record. */
     public boolean needsNoRecord() {
         return isUnrecorded() && (calls.record() == null || ownership.isFollowed);

@@ -25,6 +25,9 @@ final class Ownership {
                     + " datasource. If the record is lost, stop all instances, and start new ones with empty data"
                     + " directories";
 
+    private static final String ALIKE = ". If this instance has another arbiter than the others, choose another path or"
+            + " name for it: beside their long host names, the two look alike";
+
     /** An election takes far less. */
     private static final long STRANDED_NANOS = 30 * RecordCalls.SECOND;
 
@@ -78,7 +81,8 @@ final class Ownership {
         if (hasOthersBackups) {
             return "it has the backups of another store" + (hadRecord(note) ? MOUNTS : SHARED);
         }
-        return hadRecord(note) ? MISSING : "";
+        boolean mayBeAlike = ArbiterMark.isShort(othersMark) && (note == null || note.place() != place);
+        return hadRecord(note) ? MISSING + (mayBeAlike ? ALIKE : "") : "";
     }
 
     /** The node has entered another cluster, or left its own. */

@@ -59,7 +59,11 @@ class LateMountTest {
     }
 
     private List<Path> backups() throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
+        return backupsIn(folder);
+    }
+
+    private static List<Path> backupsIn(Path place) throws IOException {
+        try (Stream<Path> all = Files.list(place)) {
             return all.filter(file -> file.toString().endsWith(".backup")).toList();
         }
     }
@@ -310,6 +314,26 @@ class LateMountTest {
             }
 
             platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBackupUnderTheMountPointIsRepeatedOnTheVolume(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 4 min")) {
+            platform.start(1);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            Path covered = Files.createDirectory(top.resolve("covered"));
+            mount(covered);
+            platform.pass(Duration.ofMinutes(5));
+            assertThat(backupsIn(covered)).hasSize(1);
+
+            mount(folder);
+            platform.pass(A_WHILE.multipliedBy(4));
+            platform.crash(platform.running);
+
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
         }
     }

@@ -57,7 +57,7 @@ final class ArbiterClient implements ArbiterCalls {
 
     private volatile String whyNoBackup = "";
     private volatile boolean owesBackup;
-    private volatile boolean hadRecord;
+    private volatile boolean expectsRecord;
 
     /** The final backup, if it was written while the record was missing. */
     private volatile @Nullable Written astray;
@@ -228,7 +228,7 @@ final class ArbiterClient implements ArbiterCalls {
         owesBackup = known.owesBackup();
         ClusterRecord record = known.record();
         lastRead = record;
-        hadRecord = !known.isUnrecorded();
+        expectsRecord = known.expectsRecord();
         recorded = record == null || known.hasForeignRecord() ? 0 : record.cluster();
         backups.follow(known);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
@@ -284,6 +284,9 @@ final class ArbiterClient implements ArbiterCalls {
         // The groups that it misses. It stays if the next one misses another.
         private List<String> missing = List.of();
 
+        // Whether the last one was written while the record was missing.
+        private boolean isAstray;
+
         Scheduled(Consumer<StoredBackup> saved, Runnable notSaved) {
             this.saved = saved;
             this.notSaved = notSaved;
@@ -332,13 +335,29 @@ final class ArbiterClient implements ArbiterCalls {
             if (!whyNoBackup.isEmpty()) {
                 throw new IOException(whyNoBackup);
             }
-            Written written = backups.save(backup, recorded, _ -> progress.incrementAndGet());
+            Written written = saveBesideRecord(backup);
             boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
             missing = backup.head().missing();
             Written next = replaces && extra != null ? written.replacing(extra) : written;
             extra = isAwaited() ? written.saved() : null;
             node.execute(() -> saved.accept(new Kept(next, backup.revision(), false)));
             return backups.locate(next.saved().file());
+        }
+
+        /**
+         * A folder without the record gets one backup, as it may have been emptied. That counts as
+         * failed, since a volume that returns would hide it.
+         */
+        private Written saveBesideRecord(Backup backup) throws IOException {
+            boolean wasMissing = !hasServers() && missesRecord();
+            if (!wasMissing || !isAstray) {
+                Written written = backups.save(backup, recorded, _ -> progress.incrementAndGet());
+                isAstray = wasMissing || (!hasServers() && missesRecord());
+                if (!isAstray) {
+                    return written;
+                }
+            }
+            throw new IOException("the record is missing in " + arbiter + ": if the volume is away, mount it");
         }
     }
 
@@ -367,9 +386,13 @@ final class ArbiterClient implements ArbiterCalls {
         });
     }
 
+    private boolean missesRecord() throws IOException {
+        return expectsRecord && !backups.hasRecord();
+    }
+
     /** Without the record, the volume may be away. It may be deleted too, so one backup is left. */
     private Kept saveBesideRecord(Backup last, boolean isFinal, long before, LongConsumer progress) throws IOException {
-        boolean isAstray = isFinal && hadRecord && !backups.hasRecord();
+        boolean isAstray = isFinal && missesRecord();
         Written written = isAstray ? astray : null;
         if (written == null) {
             written = storage.save(last, isFinal, before, progress);
