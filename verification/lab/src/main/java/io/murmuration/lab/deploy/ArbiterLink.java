@@ -6,6 +6,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.backup.AstrayBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
@@ -42,7 +43,11 @@ final class ArbiterLink implements ArbiterCalls {
     private final Node node;
     private final Deployment world;
     private final MemoryArbiter arbiter;
-    private final TransientBackups backups;
+    private final TransientBackups onVolume;
+    private final TransientBackups onMountPoint;
+    private final AstrayBackup astrayScheduled = new AstrayBackup();
+    private final AstrayBackup astrayFinal = new AstrayBackup();
+    private long recorded;
     private String whyNoBackup = "";
     private Arbiter.@Nullable Stored deposed;
 
@@ -53,7 +58,20 @@ final class ArbiterLink implements ArbiterCalls {
         this.node = node;
         world = node.world;
         arbiter = world.arbiter;
-        backups = arbiter.newBackups();
+        onVolume = arbiter.newBackups();
+        onMountPoint = world.mountPoint.newBackups();
+    }
+
+    private boolean lacksVolume() {
+        return world.troubles.lacksVolume(node.place);
+    }
+
+    private MemoryArbiter folder() {
+        return lacksVolume() ? world.mountPoint : arbiter;
+    }
+
+    private TransientBackups backups() {
+        return lacksVolume() ? onMountPoint : onVolume;
     }
 
     @Override
@@ -70,7 +88,10 @@ final class ArbiterLink implements ArbiterCalls {
     private void call(Call call, Consumer<String> failed) {
         SplittableRandom random = node.random;
         int luck = world.troubles.isArbiterShaky() ? random.nextInt(6) : -1;
-        if (!world.troubles.reachesArbiter(node.place)) {
+        if (lacksVolume()) {
+            troubleNanos = Math.max(troubleNanos, world.nowNanos() + MILLI);
+            node.after(MILLI, land(call));
+        } else if (!world.troubles.reachesArbiter(node.place)) {
             fail(random.nextBoolean() ? MILLI : random.nextLong(15 * SECOND), failed);
         } else if (luck == 0 || luck == 1) {
             // The answer is lost, or the call lands after its client has given up.
@@ -114,7 +135,7 @@ final class ArbiterLink implements ArbiterCalls {
     }
 
     private Remnant remnant() {
-        if (world.troubles.reachesArbiter(node.place)) {
+        if (world.troubles.reachesArbiter(node.place) || lacksVolume()) {
             deposed = null;
             return Remnant.NOTHING;
         }
@@ -134,9 +155,10 @@ final class ArbiterLink implements ArbiterCalls {
         } else {
             call(
                     () -> {
-                        Optional<Arbiter.Stored> stored = arbiter.read(MemoryArbiter.RECORD);
+                        Optional<Arbiter.Stored> stored = folder().read(MemoryArbiter.RECORD);
+                        boolean isCovered = lacksVolume();
                         return () -> {
-                            misledNanos = Math.min(misledNanos, world.nowNanos() + SECOND);
+                            misledNanos = isCovered ? Long.MAX_VALUE : Math.min(misledNanos, world.nowNanos() + SECOND);
                             show(stored, answers);
                         };
                     },
@@ -173,7 +195,7 @@ final class ArbiterLink implements ArbiterCalls {
         boolean repeats = world.troubles.isArbiterShaky() && node.random.nextInt(6) == 0;
         call(
                 () -> {
-                    Optional<String> next = arbiter.swap(MemoryArbiter.RECORD, version, record);
+                    Optional<String> next = folder().swap(MemoryArbiter.RECORD, version, record);
                     world.message(() -> node + " swaps " + version + ": " + next.orElse("refused"));
                     return () -> answers.swapped(repeats ? null : next.orElse(null));
                 },
@@ -189,6 +211,7 @@ final class ArbiterLink implements ArbiterCalls {
     public void testFile(Consumer<String> then) {
         call(
                 () -> {
+                    // Also under the mount point: the swap that reports it writes to the volume.
                     world.judge.tookFileOf(node.pod);
                     return () -> then.accept("");
                 },
@@ -203,7 +226,10 @@ final class ArbiterLink implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
-        backups.follow(known);
+        onVolume.follow(known);
+        onMountPoint.follow(known);
+        ClusterRecord record = known.record();
+        recorded = record == null || known.hasForeignRecord() ? recorded : record.cluster();
         hasWorked = known.hasWorked();
         owesBackup = known.owesBackup();
         Invariant.NO_FALSE_ALARM.require(
@@ -221,7 +247,7 @@ final class ArbiterLink implements ArbiterCalls {
         call(
                 () -> {
                     try {
-                        Optional<Best> best = backups.best(former);
+                        Optional<Best> best = backups().best(former);
                         return () -> then.accept(best);
                     } catch (IOException e) {
                         // Only a call that another claim has overtaken may be refused.
@@ -238,7 +264,8 @@ final class ArbiterLink implements ArbiterCalls {
     /** Writes a scheduled backup. */
     void backUp(Replica leader) {
         if (whyNoBackup.isEmpty()) {
-            save(backupOf(leader.cluster, leader.core.freeze(), false), false, stored -> {
+            Backup backup = backupOf(leader.cluster, leader.core.freeze(), false);
+            save(() -> astrayScheduled.saveBesideRecord(backups(), () -> write(backup, false)), false, stored -> {
                 if (stored != null) {
                     node.life.saved(stored);
                 } else {
@@ -255,20 +282,49 @@ final class ArbiterLink implements ArbiterCalls {
     }
 
     void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
+        AstrayBackup.Writer writer = () -> write(backup, isFinal);
+        save(isFinal ? () -> astrayFinal.save(backups(), writer) : writer, isFinal, then);
+    }
+
+    private void save(AstrayBackup.Writer writer, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         call(
                 () -> {
-                    Written written = backups.save(backup, bytes -> {});
-                    world.judge.backedUp(backup.head().clusterId(), isFinal ? Long.MAX_VALUE : backup.revision());
-                    return () -> then.accept(new Kept(written));
+                    try {
+                        Written written = writer.write();
+                        return () -> then.accept(new Kept(written, isFinal && written.isAstray()));
+                    } catch (IOException e) {
+                        if (!lacksVolume()) {
+                            throw e;
+                        }
+                        return () -> then.accept(null);
+                    }
                 },
                 why -> then.accept(null));
     }
 
+    private Written write(Backup backup, boolean isFinal) throws IOException {
+        if (lacksVolume()) {
+            Written written = onMountPoint.save(backup, recorded, bytes -> {});
+            world.judge.wentAstray(written.saved().file(), node);
+            return written;
+        }
+        Written written = onVolume.save(backup, bytes -> {});
+        world.judge.backedUp(backup.head().clusterId(), isFinal ? Long.MAX_VALUE : backup.revision());
+        return written;
+    }
+
     private final class Kept implements StoredBackup {
         private final Written written;
+        private final boolean isAstray;
 
-        Kept(Written written) {
+        Kept(Written written, boolean isAstray) {
             this.written = written;
+            this.isAstray = isAstray;
+        }
+
+        @Override
+        public boolean isAstray() {
+            return isAstray;
         }
 
         @Override
@@ -278,7 +334,7 @@ final class ArbiterLink implements ArbiterCalls {
 
         @Override
         public void deleteSurplus() {
-            backups.deleteSurplus(written);
+            backups().deleteSurplus(written);
         }
 
         @Override

@@ -60,6 +60,8 @@ record DeployPlan(
         STOPPED_IN_OUTAGE,
         /** In the end, a person restores an older backup, and that cluster may be lost at once. */
         RESTORED,
+        /** In the end, the arbiter's volume is away, and may uncover a store that has ended. */
+        UNMOUNTED,
         /** Scaling leaves at most two instances. */
         SHRINKS,
         /** Messages take 80 ms while instances stop. */
@@ -120,6 +122,9 @@ record DeployPlan(
         long spread = random.nextBoolean() ? 20 * MILLI : 2 * SECOND;
         if (!lasting && !arbiter && random.nextBoolean()) {
             actions.add(Fault.draw(random, actions.size(), Action.RETURN, 2 * SECOND));
+        }
+        if (arbiter && random.nextInt(3) == 0) {
+            features.add(Feature.UNMOUNTED);
         }
         return new DeployPlan(seed, instances, expect, features, gossip, spread, List.copyOf(actions));
     }
@@ -206,6 +211,11 @@ record DeployPlan(
             features.add(Feature.LEASE);
         }
         return new DeployPlan(seed, 1 + (int) (seed % 4), 1, features, 40 * MILLI, 20 * MILLI, List.of());
+    }
+
+    /** Returns a run of one instance with an arbiter, without steps and faults. */
+    static DeployPlan single(long seed) {
+        return new DeployPlan(seed, 1, 1, Set.of(Feature.ARBITER), 40 * MILLI, 0, List.of());
     }
 
     boolean has(Feature feature) {

@@ -34,7 +34,11 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     static final int CLIENTS = 4;
 
     final Judge judge = new Judge(this);
-    final MemoryArbiter arbiter = new MemoryArbiter(judge, this::nowNanos);
+    final MemoryArbiter arbiter = new MemoryArbiter(judge::recorded, this::nowNanos);
+
+    /** What an instance finds in place of the arbiter while its volume is away. */
+    final MemoryArbiter mountPoint = new MemoryArbiter(judge::recordedAstray, this::nowNanos);
+
     final Troubles troubles = new Troubles(this);
     final List<Locker> lockers = new ArrayList<>();
 
@@ -86,6 +90,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 stopInOutage();
             } else if (plan().has(DeployPlan.Feature.RESTORED)) {
                 restore();
+            } else if (plan().has(DeployPlan.Feature.UNMOUNTED)) {
+                unmount();
             }
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
@@ -229,6 +235,51 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         start(1);
         after(60 * SECOND, () -> importIfAwaited(backup));
         settle();
+    }
+
+    /** Without a lease, a newcomer cannot know of the record, so none starts. */
+    private void unmount() {
+        boolean isEmpty = random.nextBoolean();
+        if (!isEmpty) {
+            mountPoint.copy(endedStore());
+        }
+        List<Pod> old = staying();
+        int spared = random.nextInt(6);
+        note("arbiter", "is unmounted, and uncovers " + (isEmpty ? "nothing" : "another store"));
+        troubles.unmount(place -> place % 3 != spared);
+        simulation().runUntil(nowNanos() + random.nextLong(50 * SECOND));
+        int step = random.nextInt(3);
+        if (step == 0) {
+            old.forEach(this::stop);
+        } else if (step == 1 && plan().hasLease()) {
+            for (Pod pod : old) {
+                start(1);
+                simulation().runUntil(nowNanos() + 2 * SECOND + random.nextLong(10 * SECOND));
+                retire(List.of(pod), true);
+            }
+        }
+        if (step != 0 && isEmpty && random.nextBoolean()) {
+            // Beside another store, a restart would wait for a person.
+            staying().forEach(this::kill);
+            staying().forEach(this::launch);
+        }
+        simulation().runUntil(nowNanos() + random.nextLong((step == 0 ? 10 : 50) * SECOND));
+        note("arbiter", "is mounted");
+        troubles.unmount(_ -> false);
+        if (step == 0) {
+            recreate(true);
+        }
+        awaitReady();
+        settle();
+    }
+
+    /** Returns the arbiter of another deployment, whose instances have stopped. */
+    private MemoryArbiter endedStore() {
+        Deployment other = new Deployment(DeployPlan.single(random.nextLong(Long.MAX_VALUE)), Timeline.NONE);
+        other.start(1);
+        other.awaitReady();
+        other.retire(other.staying(), true);
+        return other.arbiter;
     }
 
     /** Follows the advice of instances that find nothing of a restored cluster. */

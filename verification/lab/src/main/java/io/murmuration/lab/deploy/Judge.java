@@ -111,6 +111,9 @@ final class Judge {
     /** The writes that a person has given up by a restore. */
     private final Set<Bytes> givenUp = new HashSet<>();
 
+    /** The backups under the mount point, each with the process that has written it. */
+    private final Map<String, Node> astray = new HashMap<>();
+
     private final Set<Long> recoveries = new HashSet<>();
 
     /** The clusters of surviving replicas, which serve at once even if a backup had more. */
@@ -349,12 +352,17 @@ final class Judge {
     void recorded(ClusterRecord record) {
         long id = record.cluster();
         cluster(id).ended |= record.state() == ClusterRecord.State.CLOSED;
+        Saved named = record.backup();
+        Invariant.BACKUP_FOUND.require(
+                named == null
+                        || !astray.containsKey(named.file())
+                        || !world.arbiter.list(named.file()).isEmpty(),
+                () -> "the record names " + named + ", which lies under the mount point");
         if (id == newest) {
             return;
         }
         world.note("record", "names cluster " + shown(id) + (record.loss().isEmpty() ? "" : ", from " + record.loss()));
         String backup = Objects.requireNonNull(cluster(id).founding.origin()).backup();
-        Saved named = record.backup();
         Invariant.ORIGIN_NAMED.require(
                 backup.isEmpty()
                         || (named != null && named.file().equals(backup) && (isForming() || byReplica.contains(id))),
@@ -424,6 +432,18 @@ final class Judge {
         if (id == newest) {
             cluster(id).backedUp = Math.max(cluster(id).backedUp, revision);
         }
+    }
+
+    /** A process may leave one scheduled backup under the mount point, and a final one. */
+    void wentAstray(String file, Node writer) {
+        astray.put(file, writer);
+        Invariant.MOUNT_POINT_LEFT.require(
+                Collections.frequency(astray.values(), writer) <= 2, () -> writer + " keeps writing backups there");
+    }
+
+    /** A swap has landed under the mount point. */
+    void recordedAstray(ClusterRecord record) {
+        world.broke(new Violation(Invariant.MOUNT_POINT_LEFT, "a record there names " + shown(record.cluster())));
     }
 
     void backupFailed(long id) {

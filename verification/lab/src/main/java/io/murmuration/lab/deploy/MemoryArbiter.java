@@ -14,10 +14,11 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The arbiter that all instances share. It never fails; {@link ArbiterLink} does. */
+/** An arbiter that all instances share. It never fails; {@link ArbiterLink} does. */
 final class MemoryArbiter implements Arbiter {
 
     static final String RECORD = "record";
@@ -28,21 +29,28 @@ final class MemoryArbiter implements Arbiter {
     @Nullable
     ClusterRecord record;
 
-    private final Judge judge;
+    private final Consumer<ClusterRecord> swapped;
     private final Map<String, byte[]> files = new TreeMap<>();
     private final LongSupplier clock;
     private final NavigableMap<Long, Stored> history = new TreeMap<>();
     private Optional<Stored> stored = Optional.empty();
     private long versions;
 
-    MemoryArbiter(Judge judge, LongSupplier clock) {
-        this.judge = judge;
+    MemoryArbiter(Consumer<ClusterRecord> swapped, LongSupplier clock) {
+        this.swapped = swapped;
         this.clock = clock;
     }
 
     /** Returns the backups for one node, which keeps what it knows of the record there. */
     TransientBackups newBackups() {
         return new TransientBackups(this, "simulated", 3);
+    }
+
+    /** Takes the record and the files of another arbiter. No two arbiters share a version. */
+    void copy(MemoryArbiter other) {
+        stored = other.stored.map(each -> new Stored("other", each.bytes()));
+        record = other.record;
+        files.putAll(other.files);
     }
 
     /** Returns the record as a copy shows it that lags by this time. */
@@ -64,7 +72,7 @@ final class MemoryArbiter implements Arbiter {
         stored = Optional.of(new Stored("v" + ++versions, bytes));
         history.put(clock.getAsLong(), stored.orElseThrow());
         record = ClusterRecord.decode(bytes);
-        judge.recorded(record);
+        swapped.accept(record);
         return stored.map(Stored::version);
     }
 

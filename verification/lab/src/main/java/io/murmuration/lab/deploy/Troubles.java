@@ -4,6 +4,7 @@ import io.murmuration.lab.simulation.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The faults of a {@link Deployment}: those that wait for a moment, and those under way. */
@@ -33,6 +34,7 @@ final class Troubles {
     private final List<Island> islands = new ArrayList<>();
     private int shaking;
     private boolean isArbiterAway;
+    private IntPredicate unmounted = _ -> false;
     private int underWay;
     private long lastNanos = Long.MIN_VALUE;
 
@@ -238,8 +240,19 @@ final class Troubles {
         isArbiterAway = isAway;
     }
 
+    /** Takes the arbiter's volume from some instances, also from those that start later. */
+    void unmount(IntPredicate places) {
+        unmounted = places;
+        lastNanos = world.nowNanos();
+    }
+
+    boolean lacksVolume(int place) {
+        return unmounted.test(place);
+    }
+
     boolean reachesArbiter(int place) {
         return !isArbiterAway
+                && !lacksVolume(place)
                 && outages.stream().noneMatch(each -> isForAll(each) || side(each, place))
                 && islands.stream()
                         .noneMatch(

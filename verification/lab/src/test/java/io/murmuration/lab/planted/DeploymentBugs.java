@@ -99,6 +99,21 @@ final class DeploymentBugs {
             Bug.of("arbiter", "the final backup is tried once")
                     .at("life.LastBackup", "? frozen.mayRepeat(isEarly)", "? !frozen.mayRepeat(isEarly)")
                     .foundBy("FINAL_BACKUP_REPEATED"),
+            Bug.of("arbiter", "a backup under the mount point counts")
+                    .at("internal.backup.AstrayBackup", "if (written.isAstray()) {", "if (written == null) {")
+                    .foundBy("BACKUP_FOUND"),
+            Bug.of("arbiter", "each try of a backup leaves one under the mount point")
+                    .at("internal.backup.AstrayBackup", "known == null ||", "known == null || !")
+                    .foundBy("MOUNT_POINT_LEFT"),
+            Bug.of("arbiter", "the last voter does not wait for a volume that is away")
+                    .at("life.LastBackup", ": stored.isAstray();", ": false;")
+                    .foundBy("WRITES_KEPT"),
+            Bug.of("arbiter", "a restart forgets that a member has found the record")
+                    .at("bootstrap.Arbitration", "ownership.recall(note);", "")
+                    .foundBy("MOUNT_POINT_LEFT"),
+            Bug.of("arbiter", "a node stops when its volume uncovers another store")
+                    .at("bootstrap.Ownership", "return isIdle;", "return false;")
+                    .foundBy("PROGRESS", "WRITES_KEPT", "SOUND"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
                             "life.Generations",

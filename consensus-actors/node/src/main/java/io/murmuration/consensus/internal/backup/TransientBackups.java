@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -72,8 +73,9 @@ public final class TransientBackups {
      *
      * @param surplus the backups that are no longer kept once the record names this one. They were
      *     listed before that swap, so they are in the place that has the record
+     * @param isAstray whether the record of its cluster is missing there, as under a mount point
      */
-    public record Written(Saved saved, List<String> surplus) {
+    public record Written(Saved saved, List<String> surplus, boolean isAstray) {
 
         /** Returns this with a backup that goes, so that the newest of the surplus can stay. */
         public Written replacing(Saved former) {
@@ -82,7 +84,7 @@ public final class TransientBackups {
             }
             List<String> going = new ArrayList<>(surplus.subList(0, Math.max(0, surplus.size() - 1)));
             going.add(former.file());
-            return new Written(saved, going);
+            return new Written(saved, going, isAstray);
         }
     }
 
@@ -100,6 +102,8 @@ public final class TransientBackups {
 
     /** The backup that the record of this node's cluster has named last; null for none. */
     private volatile @Nullable Saved named;
+
+    private volatile boolean expectsRecord;
 
     /** When the backup was taken that alone has the state of a restored cluster; 0 for none. */
     private volatile long sourceMillis;
@@ -583,7 +587,10 @@ public final class TransientBackups {
      * @param recorded the cluster in the record as last read; 0 for none
      */
     public Written save(Backup backup, long recorded, LongConsumer progress) throws IOException {
-        return save(backup, () -> refuseIfForeign(backup.head().clusterId(), recorded), progress);
+        AtomicBoolean hasRecord = new AtomicBoolean();
+        Written written =
+                save(backup, () -> hasRecord.set(findsOwnRecord(backup.head().clusterId(), recorded)), progress);
+        return new Written(written.saved(), written.surplus(), expectsRecord && !hasRecord.get());
     }
 
     /**
@@ -642,7 +649,8 @@ public final class TransientBackups {
                 .toList();
         return new Written(
                 new Saved(name, backup.head().clusterId(), store.term(), store.index()),
-                Rotation.surplus(beyond, backup, each -> () -> stream(each)));
+                Rotation.surplus(beyond, backup, each -> () -> stream(each)),
+                false);
     }
 
     /**
@@ -682,19 +690,21 @@ public final class TransientBackups {
                 || String.valueOf(failure.getMessage()).contains("quota exceeded");
     }
 
-    /** The next claim would not know what to do with the backup of another store. */
-    private void refuseIfForeign(long cluster, long recorded) throws IOException {
+    /** Throws beside another store, as the next claim would not know what to do with the backup. */
+    private boolean findsOwnRecord(long cluster, long recorded) throws IOException {
         long now = recorded(0);
         if (now == 0 && areOfOthers(cluster)) {
             throw new IOException(arbiter + " has no record, and the backups of another store");
         } else if (now != 0 && now != cluster && now != recorded) {
             throw new IOException("the record in " + arbiter + " names another cluster now");
         }
+        return now != 0;
     }
 
     /** Takes over what the node knows of the record and of a restore. */
     public void follow(Arbitration known) {
         ClusterRecord record = known.record();
+        expectsRecord = known.expectsRecord();
         if (record != null && !known.isUnrecorded()) {
             recordNames(record.backup());
         }

@@ -9,6 +9,7 @@ import io.murmuration.consensus.bootstrap.Rollbacks;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.internal.backup.AstrayBackup;
 import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.OfferFiles;
@@ -51,16 +52,13 @@ final class ArbiterClient implements ArbiterCalls {
     private final LongSupplier wallMicros;
     private final AtomicLong looks = new AtomicLong();
     private final AtomicLong progress = new AtomicLong();
+    private final AstrayBackup astrayFinal = new AstrayBackup();
 
     /** Whether the arbiter has passed its test. One call runs at a time. */
     private volatile boolean isTested;
 
     private volatile String whyNoBackup = "";
     private volatile boolean owesBackup;
-    private volatile boolean expectsRecord;
-
-    /** The final backup, if it was written while the record was missing. */
-    private volatile @Nullable Written astray;
 
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
@@ -228,7 +226,6 @@ final class ArbiterClient implements ArbiterCalls {
         owesBackup = known.owesBackup();
         ClusterRecord record = known.record();
         lastRead = record;
-        expectsRecord = known.expectsRecord();
         recorded = record == null || known.hasForeignRecord() ? 0 : record.cluster();
         backups.follow(known);
         named = record == null || record.leaseMillis() == 0 ? null : record.backup();
@@ -277,15 +274,13 @@ final class ArbiterClient implements ArbiterCalls {
 
         private final Consumer<StoredBackup> saved;
         private final Runnable notSaved;
+        private final AstrayBackup astray = new AstrayBackup();
 
         // The last one in a crash loop. The next replaces it, so that older ones stay.
         private @Nullable Saved extra;
 
         // The groups that it misses. It stays if the next one misses another.
         private List<String> missing = List.of();
-
-        // Whether the last one was written while the record was missing.
-        private boolean isAstray;
 
         Scheduled(Consumer<StoredBackup> saved, Runnable notSaved) {
             this.saved = saved;
@@ -335,29 +330,14 @@ final class ArbiterClient implements ArbiterCalls {
             if (!whyNoBackup.isEmpty()) {
                 throw new IOException(whyNoBackup);
             }
-            Written written = saveBesideRecord(backup);
+            Written written = astray.saveBesideRecord(
+                    backups, () -> backups.save(backup, recorded, _ -> progress.incrementAndGet()));
             boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
             missing = backup.head().missing();
             Written next = replaces && extra != null ? written.replacing(extra) : written;
             extra = isAwaited() ? written.saved() : null;
             node.execute(() -> saved.accept(new Kept(next, backup.revision(), false)));
             return backups.locate(next.saved().file());
-        }
-
-        /**
-         * A folder without the record gets one backup, as it may have been emptied. That counts as
-         * failed, since a volume that returns would hide it.
-         */
-        private Written saveBesideRecord(Backup backup) throws IOException {
-            boolean wasMissing = !hasServers() && missesRecord();
-            if (!wasMissing || !isAstray) {
-                Written written = backups.save(backup, recorded, _ -> progress.incrementAndGet());
-                isAstray = wasMissing || (!hasServers() && missesRecord());
-                if (!isAstray) {
-                    return written;
-                }
-            }
-            throw new IOException("the record is missing in " + arbiter + ": if the volume is away, mount it");
         }
     }
 
@@ -374,10 +354,12 @@ final class ArbiterClient implements ArbiterCalls {
         } else if (triesOfLast == 2) {
             LOG.warn(
                     "the stop waits for the arbiter to take its backup: reason={}",
-                    astray != null ? "its record is missing" : unsaved == null ? "it is silent" : unsaved.reason());
+                    astrayFinal.exists()
+                            ? "its record is missing"
+                            : unsaved == null ? "it is silent" : unsaved.reason());
         }
         long before = recordedBeforeLast;
-        node.aside(() -> saveBesideRecord(last, isFinal, before, progress), then::accept, error -> {
+        node.aside(() -> saveLast(last, isFinal, before, progress), then::accept, error -> {
             unsaved = new Unsaved(isFinal, error);
             if (!(error instanceof IOException)) {
                 LOG.error("the last backup has failed", error);
@@ -386,19 +368,10 @@ final class ArbiterClient implements ArbiterCalls {
         });
     }
 
-    private boolean missesRecord() throws IOException {
-        return expectsRecord && !backups.hasRecord();
-    }
-
-    /** Without the record, the volume may be away. It may be deleted too, so one backup is left. */
-    private Kept saveBesideRecord(Backup last, boolean isFinal, long before, LongConsumer progress) throws IOException {
-        boolean isAstray = isFinal && missesRecord();
-        Written written = isAstray ? astray : null;
-        if (written == null) {
-            written = storage.save(last, isFinal, before, progress);
-            astray = isAstray ? written : null;
-        }
-        return new Kept(written, last.revision(), isAstray);
+    private Kept saveLast(Backup last, boolean isFinal, long before, LongConsumer progress) throws IOException {
+        AstrayBackup.Writer writer = () -> storage.save(last, isFinal, before, progress);
+        Written written = isFinal ? astrayFinal.save(backups, writer) : writer.write();
+        return new Kept(written, last.revision(), isFinal && written.isAstray());
     }
 
     /** A mounted folder may upload a whole file without progress. A second try only slows that. */
