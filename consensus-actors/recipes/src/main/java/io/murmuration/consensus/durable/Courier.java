@@ -706,6 +706,16 @@ public final class Courier {
         proceed(visit, nowMillis);
     }
 
+    /** Takes how a delivery has ended as the slot stops. What was handled does not come again. */
+    public void deliveredLast(String id, Ending ending) {
+        Visit visit = visitOf(id);
+        if (ending.kind() == Ending.Kind.HANDLED && visit.item != null && visit.trial != Trial.CLOSING) {
+            Step.Settlement handled = visit.item.handled(visit.deliveredMillis);
+            visit.deliveredMillis = 0;
+            write(visit, handled);
+        }
+    }
+
     /** Takes the answer to a write and goes no further, as the slot stops. */
     public void writtenLast(String id, EntityCommand.Result result) {
         Visit visit = visitOf(id);

@@ -54,6 +54,15 @@ class CourierTest implements Courier.Effects {
     }
 
     @Test
+    void whatIsHandledAsItsSlotStopsIsSettled() {
+        inherit(2);
+        courier.deliveredLast("ann", Ending.HANDLED);
+        courier.stop();
+
+        assertThat(written).containsExactly("3 failures", "delivered", "0 failures");
+    }
+
+    @Test
     void soDoesAStoreThatHasNoRoomForTheOutcome() {
         inherit(2);
         courier.delivered("ann", Ending.failed(Loss.unknown(Reason.MACHINE, "it has thrown")), LATER);

@@ -20,6 +20,7 @@ import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.membership.member.Tags;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -630,6 +632,102 @@ class StashedMessagesTest {
         tell("loaded");
 
         assertThat(handled).containsExactly("first");
+    }
+
+    /** Its stash outlasts a restart. It unstashes to a new behavior at "loaded", or else to same. */
+    private Behavior<String> restartingBesideStash(EntityContext entity) {
+        AtomicBoolean isOpen = new AtomicBoolean();
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.supervise(Behaviors.<String>receiveMessage(message -> switch (message) {
+                            case "throw" -> fail();
+                            case "loaded" -> Guards.unstashAll(stash, ready(entity));
+                            case "open" ->
+                                isOpen.compareAndSet(false, true) ? Guards.unstashAll(stash, Behaviors.same()) : fail();
+                            case "throw later" -> stash(stash, "throw");
+                            default -> isOpen.get() && handled.add(message) ? Behaviors.same() : stash(stash, message);
+                        }))
+                        .onFailure(SupervisorStrategy.restart()));
+    }
+
+    @Test
+    void aStashThatOutlastsRestartsGetsNoSecondCopy() {
+        behavior = this::restartingBesideStash;
+        tell("before");
+        send("pay");
+        tell("after");
+        tell("throw");
+        tell("throw");
+
+        tell("loaded");
+        pass(40);
+
+        assertThat(handled).containsExactly("before", "after", "pay");
+    }
+
+    @Test
+    void norIfTheRestartComesWithinAnUnstashingToSame() {
+        behavior = this::restartingBesideStash;
+        tell("throw later");
+        send("pay");
+        tell("after");
+
+        tell("open");
+        pass(40);
+
+        assertThat(handled).containsExactlyInAnyOrder("pay", "after");
+    }
+
+    private void drain(boolean does) {
+        cluster.await(
+                cluster.node(1).membership().updateTags(does ? Tags.none().with("drained", "true") : Tags.none()));
+        pass(10);
+    }
+
+    @Test
+    void aMessageThatIsHandledAsItsEntityMovesDoesNotComeAgain() {
+        Function<EntityContext, Behavior<String>> stopping = entity -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> {
+                    if (!message.equals("stop")) {
+                        return stash(stash, message);
+                    }
+                    stash.stash(message);
+                    return Guards.unstashAll(
+                            stash,
+                            Behaviors.receiveMessage(next -> !next.equals("stop") && handled.add(next)
+                                    ? Behaviors.same()
+                                    : Behaviors.stopped()));
+                }));
+        EntityRef<String> bob = cluster.node(1)
+                .coordination()
+                .entities(
+                        EntityType.of("desk", String.class, 1, stopping).withStopMessage("stop", Duration.ofSeconds(5)))
+                .entity("bob");
+        cluster.await(bob.send("pay"));
+        pass(3);
+
+        for (boolean isDrained : List.of(true, false, true)) {
+            drain(isDrained);
+        }
+
+        assertThat(handled).containsExactly("pay");
+    }
+
+    @Test
+    void theTellsThatAStopLeavesInAStashAreReported() {
+        tell("a");
+        tell("b");
+        send("pay");
+
+        drain(true);
+        drain(false);
+        tell("loaded");
+
+        assertThat(handled).containsExactly("pay");
+        assertThat(events)
+                .filteredOn(WorkerEvent.Unknown.class::isInstance)
+                .containsExactly(new WorkerEvent.Unknown("account", 2, "its actor has stopped with it in a stash"));
     }
 
     private Behavior<String> withStashes(EntityContext entity, List<StashBuffer<String>> all) {

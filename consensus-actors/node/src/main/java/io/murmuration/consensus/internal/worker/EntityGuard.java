@@ -55,6 +55,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private static final Loss RESTARTED =
             Loss.unknown(Reason.MACHINE, "it has thrown, and its supervisor has restarted it; see the log of its node");
 
+    private static final Loss LEFT_IN_STASH =
+            Loss.unknown(Reason.UNAVAILABLE, "its actor has stopped with it in a stash");
+
     /** The limits of the messages that follow each other without the mailbox. */
     private static final int TURN = 32;
 
@@ -659,13 +662,24 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             took.accept(next);
-            return signal instanceof PostStop ? next : checkStashed(context, next);
+            return signal instanceof PostStop ? reportStashed(context, next) : checkStashed(context, next);
         } catch (Throwable e) {
             return failed(context, e);
         } finally {
             thread = outer;
             run.end();
         }
+    }
+
+    /** Akka drops the stashes of an actor that stops, and says nothing. */
+    private Behavior<Object> reportStashed(TypedActorContext<Object> context, Behavior<Object> next) {
+        if (run.region.type().durability() == null) {
+            int count = new Stashes(context.asScala(), context.asScala().currentBehavior(), List.of()).size();
+            for (int i = 0; i < count; i++) {
+                run.region.reports().lost(run.slot, LEFT_IN_STASH);
+            }
+        }
+        return next;
     }
 
     /** A supervisor that stops its actor passes the exception on in this way. */

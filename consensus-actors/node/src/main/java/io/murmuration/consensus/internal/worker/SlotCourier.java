@@ -260,9 +260,13 @@ final class SlotCourier implements Courier.Effects {
                 // Akka then stops the node in good order, which may have closed this courier.
                 owner.execute(() -> courier.convict(id));
             }
-            later(now -> {
+            owner.execute(() -> {
                 endings.remove(id);
-                courier.delivered(id, how, now);
+                if (isClosed) {
+                    courier.deliveredLast(id, how);
+                } else {
+                    unlessClosed(now -> courier.delivered(id, how, now));
+                }
             });
         });
         return ending;

@@ -42,6 +42,7 @@ final class StashedMessages {
      */
     private static final class Waiting {
         final Stored message;
+        final Object opened;
         final Stashes stashes;
 
         /** The elements that are the message, or may be. */
@@ -77,6 +78,7 @@ final class StashedMessages {
 
         Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
+            this.opened = opened;
             this.stashes = stashes;
             parts.add(opened);
         }
@@ -102,6 +104,13 @@ final class StashedMessages {
                 successor.drop();
             }
             StashedMessages.fail(handled, why);
+        }
+
+        /** It will come again, so its stash gives it up. What only may be a copy has to stay. */
+        void withdraw() {
+            if (parts.contains(opened)) {
+                stashes.remove(opened);
+            }
         }
 
         void resume() {
@@ -374,6 +383,7 @@ final class StashedMessages {
                 && !new Stashes(actor, reaching, deferred).elements().containsAll(waiting.parts);
         waiting.isInDoubt = false;
         if (isGone) {
+            waiting.withdraw();
             waiting.fail(RESTARTED);
         }
         return isGone;
@@ -406,8 +416,9 @@ final class StashedMessages {
         isUnsure = true;
     }
 
-    /** Lets all come again. */
+    /** Lets all come again, as the actor stops. */
     void fail(String why) {
+        all.forEach(Waiting::withdraw);
         failEach(each -> true, why);
     }
 

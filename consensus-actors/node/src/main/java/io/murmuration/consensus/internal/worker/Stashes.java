@@ -177,6 +177,30 @@ final class Stashes {
         }
     }
 
+    /** Takes an element out of its stash. Akka has no method for that, so this fills it anew. */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // It gets its own elements back.
+    void remove(Object element) {
+        for (StashBuffer<?> stash : all) {
+            List<Object> kept = new ArrayList<>();
+            stash.foreach(each -> {
+                kept.add(each);
+                return BoxedUnit.UNIT;
+            });
+            for (int i = 0; i < kept.size(); i++) {
+                if (kept.get(i) == element) {
+                    kept.remove(i);
+                    stash.clear();
+                    kept.forEach(((StashBuffer<Object>) stash)::stash);
+                    return;
+                }
+            }
+        }
+    }
+
+    int size() {
+        return all.stream().mapToInt(StashBuffer::size).sum();
+    }
+
     /** Returns the elements of all stashes, by their identity. */
     Set<Object> elements() {
         Set<Object> elements = byIdentity();
