@@ -2,6 +2,9 @@ package io.murmuration.consensus.bootstrap;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param place a hash of where the arbiter is
  * @param store the lasting id in that record
- * @param version of the record against which an unclaimed cluster is swapped in; empty for none
+ * @param version of the record against which an unclaimed cluster is swapped in; empty for none.
+ *     Once a record has named the cluster, this text has its {@link #formers}
  * @param madeMicros the wall clock when a person restored or recovered the stopped node; else 0
  * @param sourceMillis when the backup was taken that a person has restored, until a record has that
  *     time; else 0
@@ -51,6 +55,8 @@ public record GenerationNote(
 
     private static final int NUMBER_BYTES = Integer.BYTES + 5 * Long.BYTES;
 
+    private static final int FORMERS = 16;
+
     /** The note that a recovery at a running node leaves. */
     public static final GenerationNote RESTORED = restoredAt(0, 0);
 
@@ -64,7 +70,17 @@ public record GenerationNote(
     }
 
     static GenerationNote of(Kind kind, int place, ClusterRecord record) {
-        return new GenerationNote(kind, place, record.store, record.generation, record.cluster, "");
+        String formers =
+                record.formers.stream().limit(FORMERS).map(Long::toHexString).collect(Collectors.joining(" "));
+        return new GenerationNote(kind, place, record.store, record.generation, record.cluster, formers);
+    }
+
+    /** Returns the last clusters before one that a record has named, the newest first. */
+    List<Long> formers() {
+        return Stream.of(version.split(" "))
+                .filter(each -> each.matches("[0-9a-f]{1,16}"))
+                .map(each -> Long.parseUnsignedLong(each, 16))
+                .toList();
     }
 
     /** Returns whether there is a note, and a person has made its cluster. */

@@ -2,6 +2,7 @@ package io.murmuration.consensus.bootstrap;
 
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.group.ReplicaFacts;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -64,16 +65,28 @@ final class Ownership {
         boolean isIdle = note != null
                 && note.isRecorded()
                 && record != null
-                && (record.store != note.store() || isFork(record, note))
+                && isOfOtherStore(record, note)
                 && record.cluster != note.cluster()
                 && (versionOfIdle == null || versionOfIdle.equals(version));
         versionOfIdle = isIdle ? version : null;
         return isIdle;
     }
 
-    /** A copy of the own store that has gone on without this cluster is another store too. */
-    private static boolean isFork(ClusterRecord record, GenerationNote note) {
-        return record.generation >= note.generation() && !record.isOver(note.cluster());
+    /**
+     * A copy of the own store that has gone on without this cluster is another store too. That shows
+     * if the later of the two lists its former clusters far enough back, and the other is missing.
+     */
+    private boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
+        if (record.store != note.store()) {
+            return true;
+        }
+        long ahead = record.generation - note.generation();
+        List<Long> formers = ahead >= 0 ? record.formers : note.formers();
+        return note.place() == place
+                && record.cluster != note.cluster()
+                && Math.abs(ahead) <= formers.size()
+                && !record.isOver(note.cluster())
+                && !note.formers().contains(record.cluster);
     }
 
     /** Returns what an operator has to mend if there is no record; else empty. */
@@ -141,7 +154,7 @@ final class Ownership {
         }
         return record == null
                 ? !isServing && calls.isFresh() && hasOthersBackups
-                : !record.isOpenFor(cluster) && note.store() != record.store;
+                : !record.isOpenFor(cluster) && isOfOtherStore(record, note);
     }
 
     /** Returns whether this node must serve nothing, as the other store may be the real one. */

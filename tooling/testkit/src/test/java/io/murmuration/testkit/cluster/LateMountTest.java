@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances that start on an empty mount point found a store that must not harm the real one. */
@@ -285,17 +286,87 @@ class LateMountTest {
         }
     }
 
+    private Path copyOfFolder() throws IOException {
+        Path covered = top.resolve("covered");
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, covered.resolve(folder.relativize(file)));
+            }
+        }
+        return covered;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatRestartsBesideACopyThatHasRunKeepsItsStore(boolean leased) throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 h")) {
+            platform.stop(platform.start(1));
+            Path covered = copyOfFolder();
+            mount(covered);
+            platform.stop(platform.start(1));
+            mount(folder);
+            Instance real = platform.start(1).get(0);
+            put(platform, "real");
+
+            platform.crash(List.of(real));
+            mount(covered);
+            Instance early = platform.restart(real);
+            platform.pass(A_WHILE);
+            platform.crash(List.of(early));
+            mount(folder);
+
+            assertThat(read(platform, platform.restart(early))).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyThatHasRunMoreOftenDoesNotReplaceTheRealStore(boolean restarts) throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.stop(platform.start(1));
+            Path covered = copyOfFolder();
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            mount(covered);
+            platform.stop(platform.start(1));
+            Instance misled = platform.start(1).get(0);
+
+            mount(folder);
+            if (restarts) {
+                platform.crash(List.of(misled));
+                platform.restart(misled);
+            }
+            platform.pass(A_WHILE);
+            platform.stop(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void backupsGoOnInAFolderThatWasEmptied() throws IOException {
+        try (Platform platform = platform(false, "expect = 1\nbackup.every = 5 s")) {
+            platform.start(1);
+            folder = Files.createDirectory(top.resolve("emptied"));
+            mount(folder);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            platform.pass(A_WHILE);
+            assertThat(backups()).hasSize(1);
+
+            platform.crash(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aStorePausesForACopyThatHasRunAndEntersItselfInAnOlderOne(boolean hasCopyRun) throws IOException {
         try (Platform platform = platform(true, "expect = 1")) {
             platform.stop(platform.start(1));
-            Path covered = top.resolve("covered");
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.toList()) {
-                    Files.copy(file, covered.resolve(folder.relativize(file)));
-                }
-            }
+            Path covered = copyOfFolder();
             if (hasCopyRun) {
                 mount(covered);
                 platform.stop(platform.start(1));
@@ -319,16 +390,21 @@ class LateMountTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aBackupUnderTheMountPointIsRepeatedOnTheVolume(boolean leased) throws IOException {
+    @CsvSource({"true, false", "false, false", "false, true"})
+    void aBackupUnderTheMountPointIsRepeatedOnTheVolume(boolean leased, boolean restarts) throws IOException {
         try (Platform platform = platform(leased, "expect = 1\nbackup.every = 4 min")) {
-            platform.start(1);
+            Instance first = platform.start(1).get(0);
             platform.pass(A_WHILE);
             put(platform, "real");
             Path covered = Files.createDirectory(top.resolve("covered"));
             mount(covered);
-            platform.pass(Duration.ofMinutes(5));
+            platform.pass(Duration.ofMinutes(6));
             assertThat(backupsIn(covered)).hasSize(1);
+            if (restarts) {
+                platform.crash(List.of(first));
+                platform.restart(first);
+                platform.pass(A_WHILE);
+            }
 
             mount(folder);
             platform.pass(A_WHILE.multipliedBy(4));

@@ -265,7 +265,7 @@ final class ArbiterLink implements ArbiterCalls {
     void backUp(Replica leader) {
         if (whyNoBackup.isEmpty()) {
             Backup backup = backupOf(leader.cluster, leader.core.freeze(), false);
-            save(() -> astrayScheduled.saveBesideRecord(backups(), () -> write(backup, false)), false, stored -> {
+            save(() -> astrayScheduled.saveScheduled(backups(), () -> write(backup, false)), false, stored -> {
                 if (stored != null) {
                     node.life.saved(stored);
                 } else {
@@ -283,7 +283,7 @@ final class ArbiterLink implements ArbiterCalls {
 
     void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         AstrayBackup.Writer writer = () -> write(backup, isFinal);
-        save(isFinal ? () -> astrayFinal.save(backups(), writer) : writer, isFinal, then);
+        save(isFinal ? () -> astrayFinal.saveFinal(backups(), writer) : writer, isFinal, then);
     }
 
     private void save(AstrayBackup.Writer writer, boolean isFinal, Consumer<@Nullable StoredBackup> then) {

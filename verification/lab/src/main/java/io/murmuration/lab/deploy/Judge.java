@@ -434,11 +434,13 @@ final class Judge {
         }
     }
 
-    /** A process may leave one scheduled backup under the mount point, and a final one. */
+    /** A process keeps one backup under the mount point beside the one that it writes. */
     void wentAstray(String file, Node writer) {
+        long left = world.mountPoint.list("").stream()
+                .filter(each -> writer.equals(astray.get(each)))
+                .count();
         astray.put(file, writer);
-        Invariant.MOUNT_POINT_LEFT.require(
-                Collections.frequency(astray.values(), writer) <= 2, () -> writer + " keeps writing backups there");
+        Invariant.MOUNT_POINT_LEFT.require(left <= 1, () -> writer + " leaves one backup after the other there");
     }
 
     /** A swap has landed under the mount point. */

@@ -100,10 +100,13 @@ final class DeploymentBugs {
                     .at("life.LastBackup", "? frozen.mayRepeat(isEarly)", "? !frozen.mayRepeat(isEarly)")
                     .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a backup under the mount point counts")
-                    .at("internal.backup.AstrayBackup", "if (written.isAstray()) {", "if (written == null) {")
+                    .at("internal.backup.AstrayBackup", "if (!written.isAstray()) {", "if (written != null) {")
                     .foundBy("BACKUP_FOUND"),
             Bug.of("arbiter", "each try of a backup leaves one under the mount point")
-                    .at("internal.backup.AstrayBackup", "known == null ||", "known == null || !")
+                    .at(
+                            "internal.backup.AstrayBackup",
+                            "known == null ? written :",
+                            "known == null || known != null ? written :")
                     .foundBy("MOUNT_POINT_LEFT"),
             Bug.of("arbiter", "the last voter does not wait for a volume that is away")
                     .at("life.LastBackup", ": stored.isAstray();", ": false;")

@@ -17,22 +17,29 @@ public final class AstrayBackup {
 
     private volatile @Nullable Written astray;
 
-    /** Returns a new backup, or the one that is astray while the record is still missing. */
-    public Written save(TransientBackups backups, Writer writer) throws IOException {
+    /** Stores a final backup. One that is astray is not written again until the record is back. */
+    public Written saveFinal(TransientBackups backups, Writer writer) throws IOException {
         Written known = astray;
         Written written = known == null || backups.hasRecord() ? writer.write() : known;
         astray = written.isAstray() ? written : null;
         return written;
     }
 
-    /** Fails for a backup that is astray, since a volume that returns would hide it. */
-    public Written saveBesideRecord(TransientBackups backups, Writer writer) throws IOException {
-        Written written = save(backups, writer);
-        if (written.isAstray()) {
-            throw new IOException("the arbiter's record is missing: mount the folder, or restore the tables. The last"
-                    + " backup there is " + backups.locate(written.saved().file()));
+    /**
+     * Stores a scheduled backup. One that is astray takes the place of the one before, and counts
+     * as failed, since a volume that returns would hide it.
+     */
+    public Written saveScheduled(TransientBackups backups, Writer writer) throws IOException {
+        Written known = astray;
+        Written written = writer.write();
+        if (!written.isAstray()) {
+            astray = null;
+            return written;
         }
-        return written;
+        astray = written;
+        backups.deleteSurplus(known == null ? written : written.replacing(known.saved()));
+        throw new IOException(backups.locate(written.saved().file()) + " was written, but the record is missing there,"
+                + " as under a mount point. If the volume is away, mount it, and delete this file from beneath it");
     }
 
     public boolean exists() {

@@ -578,7 +578,10 @@ public final class TransientBackups {
     /** Returns the time of the backup with the highest revision. */
     public Optional<Instant> newest() throws IOException {
         Set<String> there = list();
-        return written(there).stream().max(order(there)).map(Entry::taken);
+        // Those under a mount point must not put the next one off.
+        return expectsRecord && !hasRecord()
+                ? Optional.empty()
+                : written(there).stream().max(order(there)).map(Entry::taken);
     }
 
     /**

@@ -330,7 +330,7 @@ final class ArbiterClient implements ArbiterCalls {
             if (!whyNoBackup.isEmpty()) {
                 throw new IOException(whyNoBackup);
             }
-            Written written = astray.saveBesideRecord(
+            Written written = astray.saveScheduled(
                     backups, () -> backups.save(backup, recorded, _ -> progress.incrementAndGet()));
             boolean replaces = isAwaited() && missing.containsAll(backup.head().missing());
             missing = backup.head().missing();
@@ -370,7 +370,7 @@ final class ArbiterClient implements ArbiterCalls {
 
     private Kept saveLast(Backup last, boolean isFinal, long before, LongConsumer progress) throws IOException {
         AstrayBackup.Writer writer = () -> storage.save(last, isFinal, before, progress);
-        Written written = isFinal ? astrayFinal.save(backups, writer) : writer.write();
+        Written written = isFinal ? astrayFinal.saveFinal(backups, writer) : writer.write();
         return new Kept(written, last.revision(), isFinal && written.isAstray());
     }
 
