@@ -58,6 +58,9 @@ public final class Arbitration implements Permit {
     private static final String IMAGE =
             "The replica of this node has less than the record knows, as an old disk image has";
 
+    private static final String GONE_BACK = ", which a leader corrects. If the store has none, stop the most advanced"
+            + " replica, run `raft recover --data` on its directory, and start it again";
+
     private static final long RENEW_NANOS = 5 * SECOND;
     private static final long TEST_NANOS = 2 * SECOND;
 
@@ -201,7 +204,7 @@ public final class Arbitration implements Permit {
             return ownership.whyNoRecord(note);
         }
         if (note != null) {
-            return hadRecord() ? "its record has gone back to generation " + record.generation : "";
+            return hadRecord() ? "its record has gone back to generation " + record.generation + GONE_BACK : "";
         }
         return ownership.isFollowed && record.state == State.CLOSED
                 ? ""
@@ -777,6 +780,9 @@ public final class Arbitration implements Permit {
         }
         ClusterRecord next = ClusterRecord.after(record, seen.cluster(), own == null ? random.nextLong() : own.store());
         next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
+        if (own != null && record != null) {
+            next.follow(own.formers());
+        }
         return next;
     }
 

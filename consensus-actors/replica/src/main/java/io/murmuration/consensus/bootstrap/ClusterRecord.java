@@ -139,6 +139,13 @@ public final class ClusterRecord {
         return next;
     }
 
+    /** Lists the clusters first that a record which has gone back does not know. */
+    void follow(List<Long> later) {
+        formers.removeAll(later);
+        formers.addAll(0, later);
+        formers.subList(Math.min(FORMERS, formers.size()), formers.size()).clear();
+    }
+
     /** @param sourceMillis when the backup was taken that a person has restored; 0 for none */
     void restoredFrom(long sourceMillis) {
         if (sourceMillis != 0) {

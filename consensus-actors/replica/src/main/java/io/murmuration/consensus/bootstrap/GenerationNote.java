@@ -55,8 +55,6 @@ public record GenerationNote(
 
     private static final int NUMBER_BYTES = Integer.BYTES + 5 * Long.BYTES;
 
-    private static final int FORMERS = 16;
-
     /** The note that a recovery at a running node leaves. */
     public static final GenerationNote RESTORED = restoredAt(0, 0);
 
@@ -70,12 +68,11 @@ public record GenerationNote(
     }
 
     static GenerationNote of(Kind kind, int place, ClusterRecord record) {
-        String formers =
-                record.formers.stream().limit(FORMERS).map(Long::toHexString).collect(Collectors.joining(" "));
+        String formers = record.formers.stream().map(Long::toHexString).collect(Collectors.joining(" "));
         return new GenerationNote(kind, place, record.store, record.generation, record.cluster, formers);
     }
 
-    /** Returns the last clusters before one that a record has named, the newest first. */
+    /** Returns the clusters before one that a record has named, the newest first. */
     List<Long> formers() {
         return Stream.of(version.split(" "))
                 .filter(each -> each.matches("[0-9a-f]{1,16}"))

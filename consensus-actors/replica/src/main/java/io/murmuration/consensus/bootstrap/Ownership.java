@@ -76,14 +76,13 @@ final class Ownership {
      * A copy of the own store that has gone on without this cluster is another store too. That shows
      * if the later of the two lists its former clusters far enough back, and the other is missing.
      */
-    private boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
+    private static boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
         if (record.store != note.store()) {
             return true;
         }
         long ahead = record.generation - note.generation();
         List<Long> formers = ahead >= 0 ? record.formers : note.formers();
-        return note.place() == place
-                && record.cluster != note.cluster()
+        return record.cluster != note.cluster()
                 && Math.abs(ahead) <= formers.size()
                 && !record.isOver(note.cluster())
                 && !note.formers().contains(record.cluster);

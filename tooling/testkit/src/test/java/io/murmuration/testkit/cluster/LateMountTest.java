@@ -287,7 +287,11 @@ class LateMountTest {
     }
 
     private Path copyOfFolder() throws IOException {
-        Path covered = top.resolve("covered");
+        return copyOfFolder("covered");
+    }
+
+    private Path copyOfFolder(String name) throws IOException {
+        Path covered = top.resolve(name);
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.toList()) {
                 Files.copy(file, covered.resolve(folder.relativize(file)));
@@ -341,6 +345,43 @@ class LateMountTest {
             platform.stop(platform.running);
 
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aNodeThatRestartsWithTheSettingOfAForkKeepsItsStore() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            platform.stop(platform.start(1));
+            copyOfFolder("other");
+            platform.stop(platform.start(1, elsewhere(true)));
+            Instance real = platform.start(1).get(0);
+            put(platform, "real");
+
+            platform.crash(List.of(real));
+            Instance misled = platform.restart(real, elsewhere(true));
+            platform.pass(A_WHILE);
+            platform.crash(List.of(misled));
+
+            assertThat(read(platform, platform.restart(misled, ""))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aStoreEntersItselfInOneOldCopyAfterTheOther() throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.stop(platform.start(1));
+            Path first = copyOfFolder("first");
+            platform.stop(platform.start(1));
+            Path second = copyOfFolder("second");
+            Instance real = platform.start(1).get(0);
+
+            for (Path copy : List.of(first, second)) {
+                mount(copy);
+                platform.pass(A_WHILE);
+            }
+            put(platform, "real");
+
+            assertThat(read(platform, real)).isEqualTo("real");
         }
     }
 

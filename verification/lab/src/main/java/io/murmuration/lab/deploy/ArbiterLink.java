@@ -48,6 +48,7 @@ final class ArbiterLink implements ArbiterCalls {
     private final AstrayBackup astrayScheduled = new AstrayBackup();
     private final AstrayBackup astrayFinal = new AstrayBackup();
     private long recorded;
+    private long firstFinalNanos = Long.MAX_VALUE;
     private String whyNoBackup = "";
     private Arbiter.@Nullable Stored deposed;
 
@@ -283,6 +284,7 @@ final class ArbiterLink implements ArbiterCalls {
 
     void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         AstrayBackup.Writer writer = () -> write(backup, isFinal);
+        firstFinalNanos = isFinal ? Math.min(firstFinalNanos, world.nowNanos()) : firstFinalNanos;
         save(isFinal ? () -> astrayFinal.saveFinal(backups(), writer) : writer, isFinal, then);
     }
 
@@ -350,6 +352,9 @@ final class ArbiterLink implements ArbiterCalls {
         @Override
         public void notFinal(String why) {
             node.note("does not close the record: " + why);
+            if (isAstray) {
+                node.gaveFinalUp(firstFinalNanos);
+            }
         }
     }
 }

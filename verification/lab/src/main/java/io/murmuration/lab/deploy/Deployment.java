@@ -241,7 +241,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     private void unmount() {
         boolean isEmpty = random.nextBoolean();
         if (!isEmpty) {
-            mountPoint.copy(endedStore());
+            leaveOtherStore(random.nextBoolean());
         }
         List<Pod> old = staying();
         int spared = random.nextInt(6);
@@ -273,13 +273,26 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         settle();
     }
 
-    /** Returns the arbiter of another deployment, whose instances have stopped. */
-    private MemoryArbiter endedStore() {
+    /** Another deployment runs under the mount point, perhaps on a copy of this store, and ends. */
+    private void leaveOtherStore(boolean isCopy) {
         Deployment other = new Deployment(DeployPlan.single(random.nextLong(Long.MAX_VALUE)), Timeline.NONE);
-        other.start(1);
-        other.awaitReady();
-        other.retire(other.staying(), true);
-        return other.arbiter;
+        if (isCopy) {
+            int size = staying().size();
+            retire(staying(), true);
+            other.arbiter.copy(arbiter);
+            start(size);
+            awaitReady();
+            if (random.nextBoolean()) {
+                recreate(true);
+            }
+            settle();
+        }
+        for (int runs = 1 + random.nextInt(2); runs > 0; runs--) {
+            other.start(1);
+            other.awaitReady();
+            other.retire(other.staying(), true);
+        }
+        mountPoint.copy(other.arbiter);
     }
 
     /** Follows the advice of instances that find nothing of a restored cluster. */

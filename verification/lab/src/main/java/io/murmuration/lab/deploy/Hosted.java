@@ -304,10 +304,9 @@ final class Hosted implements LocalReplicas {
 
         @Override
         public void saveWhatFits(Runnable then) {
-            long tried = node.world.nowNanos() - firstTryNanos;
-            Invariant.FINAL_BACKUP_REPEATED.require(
-                    !endsCluster || tried >= node.patienceNanos * 9 / 10 - DeployPlan.SECOND,
-                    () -> node + " has given its final backup up");
+            if (endsCluster) {
+                node.gaveFinalUp(firstTryNanos);
+            }
             then.run();
         }
     }

@@ -48,7 +48,7 @@ final class MemoryArbiter implements Arbiter {
 
     /** Takes the record and the files of another arbiter. No two arbiters share a version. */
     void copy(MemoryArbiter other) {
-        stored = other.stored.map(each -> new Stored("other", each.bytes()));
+        stored = other.stored.map(each -> new Stored("copy of " + each.version(), each.bytes()));
         record = other.record;
         files.putAll(other.files);
     }

@@ -172,6 +172,13 @@ final class Node extends Host implements NodeProcess {
         checkGrace();
     }
 
+    /** The last voter ends without a final backup in its arbiter. */
+    void gaveFinalUp(long firstTryNanos) {
+        Invariant.FINAL_BACKUP_REPEATED.require(
+                world.nowNanos() - firstTryNanos >= patienceNanos * 9 / 10 - DeployPlan.SECOND,
+                () -> this + " has given its final backup up");
+    }
+
     private void relieved(HandoverCore.Outcome outcome) {
         if (needsHeir && outcome == HandoverCore.Outcome.OUT) {
             world.judge.trustsHeir(pod, stopNanos);

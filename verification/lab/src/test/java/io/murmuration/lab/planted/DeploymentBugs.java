@@ -110,13 +110,16 @@ final class DeploymentBugs {
                     .foundBy("MOUNT_POINT_LEFT"),
             Bug.of("arbiter", "the last voter does not wait for a volume that is away")
                     .at("life.LastBackup", ": stored.isAstray();", ": false;")
-                    .foundBy("WRITES_KEPT"),
+                    .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a restart forgets that a member has found the record")
                     .at("bootstrap.Arbitration", "ownership.recall(note);", "")
                     .foundBy("MOUNT_POINT_LEFT"),
             Bug.of("arbiter", "a node stops when its volume uncovers another store")
                     .at("bootstrap.Ownership", "return isIdle;", "return false;")
                     .foundBy("PROGRESS", "WRITES_KEPT", "SOUND"),
+            Bug.of("arbiter", "a cluster enters itself in a copy of its store that has gone on")
+                    .at("bootstrap.Ownership", "Math.abs(ahead) <= formers.size()", "ahead >= 0")
+                    .foundBy("MOUNT_POINT_LEFT"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
                             "life.Generations",

@@ -38,8 +38,8 @@ public final class AstrayBackup {
         }
         astray = written;
         backups.deleteSurplus(known == null ? written : written.replacing(known.saved()));
-        throw new IOException(backups.locate(written.saved().file()) + " was written, but the record is missing there,"
-                + " as under a mount point. If the volume is away, mount it, and delete this file from beneath it");
+        throw new IOException(backups.locate(written.saved().file()) + " was written, but the record is missing there."
+                + " Restore the record. If a volume is away, mount it, and then delete this file from beneath it");
     }
 
     public boolean exists() {
