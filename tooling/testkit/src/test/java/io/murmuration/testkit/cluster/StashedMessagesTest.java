@@ -23,11 +23,13 @@ import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.membership.member.Tags;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -363,6 +365,7 @@ class StashedMessagesTest {
                         .onFailure(SupervisorStrategy.restart()));
         send("first");
         tell("throw");
+        pass(10);
 
         assertThat(handled).containsExactly("first");
     }
@@ -655,14 +658,13 @@ class StashedMessagesTest {
         behavior = this::restartingBesideStash;
         tell("before");
         send("pay");
-        tell("after");
-        tell("throw");
-        tell("throw");
+        List.of("after", "throw", "throw").forEach(ann()::tell);
+        pass(3);
 
         tell("loaded");
         pass(40);
 
-        assertThat(handled).containsExactly("before", "after", "pay");
+        assertThat(handled).containsExactly("before", "pay", "after");
     }
 
     @Test
@@ -675,7 +677,7 @@ class StashedMessagesTest {
         tell("open");
         pass(40);
 
-        assertThat(handled).containsExactlyInAnyOrder("pay", "after");
+        assertThat(handled).containsExactly("pay", "after");
     }
 
     private void drain(boolean does) {
@@ -728,6 +730,25 @@ class StashedMessagesTest {
         assertThat(events)
                 .filteredOn(WorkerEvent.Unknown.class::isInstance)
                 .containsExactly(new WorkerEvent.Unknown("account", 2, "its actor has stopped with it in a stash"));
+    }
+
+    @Test
+    void aStopReadsNoCollectionOfTheApplication() {
+        List<String> reads = new ArrayList<>();
+        Map<String, String> lazy = Collections.unmodifiableMap(new AbstractMap<>() {
+            @Override
+            public Set<Map.Entry<String, String>> entrySet() {
+                reads.add("all");
+                return Set.of();
+            }
+        });
+        behavior = _ -> Behaviors.receiveMessage(
+                message -> handled.add(message + lazy.getClass()) ? Behaviors.stopped() : fail());
+
+        tell("stop");
+
+        assertThat(handled).hasSize(1);
+        assertThat(reads).isEmpty();
     }
 
     private Behavior<String> withStashes(EntityContext entity, List<StashBuffer<String>> all) {

@@ -16,6 +16,7 @@ import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
+import io.murmuration.membership.member.Tags;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,10 +57,11 @@ class StashedWorkTest {
     }
 
     private EntityRef<String> ann() {
-        return cluster.node(1)
-                .coordination()
-                .entities(EntityType.of("account", String.class, 1, behavior))
-                .entity("ann");
+        return cluster.node(1).coordination().entities(type()).entity("ann");
+    }
+
+    private EntityType<String> type() {
+        return EntityType.of("account", String.class, 1, behavior);
     }
 
     private void tell(String... messages) {
@@ -163,6 +165,17 @@ class StashedWorkTest {
         public EventHandler<Integer, Integer> eventHandler() {
             return Integer::sum;
         }
+    }
+
+    @Test
+    void theTellsThatAPersistentActorHasStashedAreReportedAsItStops() {
+        tell("a", "b");
+
+        cluster.await(cluster.node(1).membership().updateTags(Tags.none().with("drained", "true")));
+        settle();
+
+        assertThat(cluster.node(1).coordination().entities(type()).stats().unknown())
+                .isEqualTo(2);
     }
 
     @Test

@@ -97,6 +97,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** Those that it has put into a stash; null for none. */
     private @Nullable StashedMessages stashed;
 
+    /** How many of them the end of this life has left there. They come again. */
+    private int storedInStash;
+
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
 
@@ -285,6 +288,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private void failStashed(TypedActorContext<Object> context, String why) {
         if (stashed != null) {
             UnstashGuard.logDropped(context.asJava().getSelf(), stashed.countDeferred(), "its actor has stopped");
+            storedInStash = stashed.countWaiting();
             stashed.fail(why);
             stashed = null;
         }
@@ -654,6 +658,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             } else if (signal instanceof PostStop) {
                 failStashed(
                         context, "its entity has stopped with it in a stash, or within an unstashAll without Guards");
+                reportStashed(context);
                 if (successor != null) {
                     successor.drop();
                 }
@@ -662,7 +667,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             took.accept(next);
-            return signal instanceof PostStop ? reportStashed(context, next) : checkStashed(context, next);
+            return signal instanceof PostStop ? next : checkStashed(context, next);
         } catch (Throwable e) {
             return failed(context, e);
         } finally {
@@ -672,14 +677,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /** Akka drops the stashes of an actor that stops, and says nothing. */
-    private Behavior<Object> reportStashed(TypedActorContext<Object> context, Behavior<Object> next) {
+    private void reportStashed(TypedActorContext<Object> context) {
         if (run.region.type().durability() == null) {
-            int count = new Stashes(context.asScala(), context.asScala().currentBehavior(), List.of()).size();
-            for (int i = 0; i < count; i++) {
+            int count = Stashes.countNear(context.asScala(), context.asScala().currentBehavior());
+            for (int i = storedInStash; i < count; i++) {
                 run.region.reports().lost(run.slot, LEFT_IN_STASH);
             }
         }
-        return next;
     }
 
     /** A supervisor that stops its actor passes the exception on in this way. */

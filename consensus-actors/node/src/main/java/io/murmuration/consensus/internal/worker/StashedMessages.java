@@ -42,7 +42,6 @@ final class StashedMessages {
      */
     private static final class Waiting {
         final Stored message;
-        final Object opened;
         final Stashes stashes;
 
         /** The elements that are the message, or may be. */
@@ -76,9 +75,11 @@ final class StashedMessages {
         /** Whether a restart may have left its stash behind. */
         boolean isInDoubt;
 
+        /** Whether its stash has outlasted a restart, after which nothing may empty that. */
+        boolean mayBeForgotten;
+
         Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
-            this.opened = opened;
             this.stashes = stashes;
             parts.add(opened);
         }
@@ -104,13 +105,6 @@ final class StashedMessages {
                 successor.drop();
             }
             StashedMessages.fail(handled, why);
-        }
-
-        /** It will come again, so its stash gives it up. What only may be a copy has to stay. */
-        void withdraw() {
-            if (parts.contains(opened)) {
-                stashes.remove(opened);
-            }
         }
 
         void resume() {
@@ -217,6 +211,10 @@ final class StashedMessages {
         return deferred.removeFirst();
     }
 
+    int countWaiting() {
+        return all.size();
+    }
+
     int countDeferred() {
         return deferred.size();
     }
@@ -266,6 +264,10 @@ final class StashedMessages {
                     && each.message.packed().manifest().equals(message.packed().manifest())
                     && Arrays.equals(
                             each.message.packed().bytes(), message.packed().bytes())) {
+                if (each.mayBeForgotten) {
+                    failEach(each::equals, RESTARTED);
+                    return null;
+                }
                 return await(each);
             }
         }
@@ -375,15 +377,14 @@ final class StashedMessages {
 
     /**
      * A persistent actor has its state and its stash again after a failed write. Another one may
-     * have the stash, but no reason to empty it.
+     * have the stash, but no reason to empty it. So its message waits only until the next delivery.
      */
     private boolean isLeftBehind(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
-        Behavior<?> reaching = AkkaStash.isPersistent(now) ? now : Behaviors.empty();
         boolean isGone = waiting.isInDoubt
-                && !new Stashes(actor, reaching, deferred).elements().containsAll(waiting.parts);
+                && !new Stashes(actor, now, deferred).elements().containsAll(waiting.parts);
+        waiting.mayBeForgotten |= waiting.isInDoubt && !AkkaStash.isPersistent(now);
         waiting.isInDoubt = false;
         if (isGone) {
-            waiting.withdraw();
             waiting.fail(RESTARTED);
         }
         return isGone;
@@ -416,9 +417,8 @@ final class StashedMessages {
         isUnsure = true;
     }
 
-    /** Lets all come again, as the actor stops. */
+    /** Lets all come again. */
     void fail(String why) {
-        all.forEach(Waiting::withdraw);
         failEach(each -> true, why);
     }
 

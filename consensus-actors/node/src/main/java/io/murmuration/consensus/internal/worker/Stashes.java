@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Coordination;
@@ -34,6 +35,9 @@ final class Stashes {
 
     /** A behavior may also refer to all services of its application. */
     private static final int MAX_OBJECTS = 1_000;
+
+    /** Each actor that stops is searched, so that has to be cheap. */
+    private static final int MAX_OBJECTS_AT_STOP = 64;
 
     /** The search reads this many elements of a collection. Stashes among them do not count. */
     private static final int MAX_ELEMENTS = 200;
@@ -100,26 +104,37 @@ final class Stashes {
         return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
+    /** Counts the elements of the stashes near a behavior. It reads no collection. */
+    static int countNear(ActorContext<?> actor, Behavior<?> behavior) {
+        Stashes near = new Stashes(actor, Behaviors.empty(), List.of());
+        near.search(behavior, MAX_OBJECTS_AT_STOP, false);
+        return near.all.stream().mapToInt(StashBuffer::size).sum();
+    }
+
     /** Adds those of a later behavior. */
-    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void follow(Behavior<?> behavior) {
-        StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
-        if (ofEffects != null) {
-            all.add(ofEffects);
-        }
+        search(behavior, MAX_OBJECTS, true);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
+    private void search(Behavior<?> behavior, int maxObjects, boolean readsCollections) {
         Set<Object> seen = byIdentity();
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
         // Most elements of collections are data, which would use the bound up.
         ArrayDeque<Object> later = new ArrayDeque<>();
-        while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && later.isEmpty())) {
+        while (seen.size() < maxObjects && !(open.isEmpty() && later.isEmpty())) {
             Object each = open.isEmpty() ? later.remove() : open.remove();
             if (each instanceof StashBufferImpl<?> stash) {
                 if (AkkaStash.read(OWNER, stash) == actor) {
                     all.add(stash);
                 }
             } else if (seen.add(each)) {
+                if (each instanceof Behavior<?> inner
+                        && AkkaStash.ownStash(inner) instanceof StashBuffer<?> ofEffects) {
+                    all.add(ofEffects);
+                }
                 referredBy(each, open);
-                if (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each)) {
+                if (readsCollections && (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each))) {
                     elementsOf(each, open, later);
                 }
             }
@@ -175,30 +190,6 @@ final class Stashes {
                 open.add(next);
             }
         }
-    }
-
-    /** Takes an element out of its stash. Akka has no method for that, so this fills it anew. */
-    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // It gets its own elements back.
-    void remove(Object element) {
-        for (StashBuffer<?> stash : all) {
-            List<Object> kept = new ArrayList<>();
-            stash.foreach(each -> {
-                kept.add(each);
-                return BoxedUnit.UNIT;
-            });
-            for (int i = 0; i < kept.size(); i++) {
-                if (kept.get(i) == element) {
-                    kept.remove(i);
-                    stash.clear();
-                    kept.forEach(((StashBuffer<Object>) stash)::stash);
-                    return;
-                }
-            }
-        }
-    }
-
-    int size() {
-        return all.stream().mapToInt(StashBuffer::size).sum();
     }
 
     /** Returns the elements of all stashes, by their identity. */
