@@ -3,7 +3,6 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.internal.StashBufferImpl;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Coordination;
@@ -35,9 +34,6 @@ final class Stashes {
 
     /** A behavior may also refer to all services of its application. */
     private static final int MAX_OBJECTS = 1_000;
-
-    /** Each actor that stops is searched, so that has to be cheap. */
-    private static final int MAX_OBJECTS_AT_STOP = 64;
 
     /** The search reads this many elements of a collection. Stashes among them do not count. */
     private static final int MAX_ELEMENTS = 200;
@@ -104,37 +100,62 @@ final class Stashes {
         return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
-    /** Counts the elements of the stashes near a behavior. It reads no collection. */
+    /**
+     * Counts the elements of the stashes that a behavior has, or an object that it refers to. Each
+     * actor that stops is searched, so this goes no deeper, and reads no collection.
+     */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     static int countNear(ActorContext<?> actor, Behavior<?> behavior) {
-        Stashes near = new Stashes(actor, Behaviors.empty(), List.of());
-        near.search(behavior, MAX_OBJECTS_AT_STOP, false);
-        return near.all.stream().mapToInt(StashBuffer::size).sum();
+        Set<StashBuffer<?>> found = byIdentity();
+        Set<Object> seen = byIdentity();
+        ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
+        while (seen.size() < MAX_ELEMENTS && !open.isEmpty()) {
+            Object each = open.remove();
+            if (each instanceof StashBufferImpl<?> stash) {
+                if (AkkaStash.read(OWNER, stash) == actor) {
+                    found.add(stash);
+                }
+            } else if (seen.add(each)) {
+                if (each instanceof Behavior<?> inner
+                        && AkkaStash.ownStash(inner) instanceof StashBuffer<?> ofEffects) {
+                    found.add(ofEffects);
+                }
+                ArrayDeque<Object> next = new ArrayDeque<>();
+                referredBy(each, next);
+                if (!isPartOfBehavior(each)) {
+                    next.removeIf(other -> !(other instanceof StashBufferImpl));
+                }
+                open.addAll(next);
+            }
+        }
+        return found.stream().mapToInt(StashBuffer::size).sum();
+    }
+
+    private static boolean isPartOfBehavior(Object object) {
+        Class<?> type = object.getClass();
+        return object instanceof Behavior || type.isHidden() || type.getName().startsWith(TYPED);
     }
 
     /** Adds those of a later behavior. */
-    void follow(Behavior<?> behavior) {
-        search(behavior, MAX_OBJECTS, true);
-    }
-
     @SuppressWarnings("ReferenceEquality") // Only the same object counts.
-    private void search(Behavior<?> behavior, int maxObjects, boolean readsCollections) {
+    void follow(Behavior<?> behavior) {
+        StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
+        if (ofEffects != null) {
+            all.add(ofEffects);
+        }
         Set<Object> seen = byIdentity();
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
         // Most elements of collections are data, which would use the bound up.
         ArrayDeque<Object> later = new ArrayDeque<>();
-        while (seen.size() < maxObjects && !(open.isEmpty() && later.isEmpty())) {
+        while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && later.isEmpty())) {
             Object each = open.isEmpty() ? later.remove() : open.remove();
             if (each instanceof StashBufferImpl<?> stash) {
                 if (AkkaStash.read(OWNER, stash) == actor) {
                     all.add(stash);
                 }
             } else if (seen.add(each)) {
-                if (each instanceof Behavior<?> inner
-                        && AkkaStash.ownStash(inner) instanceof StashBuffer<?> ofEffects) {
-                    all.add(ofEffects);
-                }
                 referredBy(each, open);
-                if (readsCollections && (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each))) {
+                if (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each)) {
                     elementsOf(each, open, later);
                 }
             }
