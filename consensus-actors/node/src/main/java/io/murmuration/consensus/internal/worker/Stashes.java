@@ -116,8 +116,8 @@ final class Stashes {
                     found.add(stash);
                 }
             } else if (seen.add(each)) {
-                if (each instanceof Behavior<?> inner
-                        && AkkaStash.ownStash(inner) instanceof StashBuffer<?> ofEffects) {
+                StashBuffer<?> ofEffects = each instanceof Behavior<?> inner ? AkkaStash.ownStash(inner) : null;
+                if (ofEffects != null) {
                     found.add(ofEffects);
                 }
                 ArrayDeque<Object> next = new ArrayDeque<>();
