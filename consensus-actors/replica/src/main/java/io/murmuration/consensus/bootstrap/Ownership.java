@@ -73,8 +73,8 @@ final class Ownership {
     }
 
     /**
-     * A copy of the own store that has gone on without this cluster is another store too. That shows
-     * if the later of the two lists its former clusters far enough back, and the other is missing.
+     * A copy of the own store that has gone on without this cluster is another store too. The later
+     * of the two then lists its former clusters far enough back, and the other is missing.
      */
     private static boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
         if (record.store != note.store()) {

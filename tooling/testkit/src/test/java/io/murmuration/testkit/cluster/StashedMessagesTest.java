@@ -637,7 +637,7 @@ class StashedMessagesTest {
         assertThat(handled).containsExactly("first");
     }
 
-    /** Its stash outlasts a restart. It unstashes to a new behavior at "loaded", or else to same. */
+    /** Its stash outlasts a restart. It unstashes to a new behavior, or at "open" to same. */
     private Behavior<String> restartingBesideStash(EntityContext entity) {
         AtomicBoolean isOpen = new AtomicBoolean();
         return Behaviors.withStash(

@@ -36,7 +36,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     final Judge judge = new Judge(this);
     final MemoryArbiter arbiter = new MemoryArbiter(judge::recorded, this::nowNanos);
 
-    /** What an instance finds in place of the arbiter while its volume is away. */
+    /** The folder under the mount point. An instance uses it while the volume is away. */
     final MemoryArbiter mountPoint = new MemoryArbiter(judge::recordedAstray, this::nowNanos);
 
     final Troubles troubles = new Troubles(this);
