@@ -10,11 +10,13 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.membership.member.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random tells, durable messages and reminders reach an entity that stashes them from time to time.
  * Each stored one must succeed, the messages in their order, and none may come again without cause.
- * Unless the entity fails, each tell is handled once.
+ * Unless the entity fails, each tell is handled once, or reported if a move leaves it in a stash.
  */
 @Tag("cluster")
 @Tag("slow")
@@ -46,6 +48,7 @@ class StashSimulationTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final String CLOSE = "close";
+    private static final String STOP = "stop";
     private static final String MARK = "+";
     private static final int STORIES = 10;
 
@@ -53,6 +56,8 @@ class StashSimulationTest {
         PLAIN,
         /** Akka passes its stash through the whole actor again. */
         UNSTASHES_TO_SAME,
+        /** Its stash lies outside of its supervisor, and so outlasts a restart. */
+        KEEPS_STASH,
         PERSISTENT,
         /** It keeps its stash after an exception, and the message that has thrown is done. */
         RESUMES_PERSISTENT,
@@ -132,6 +137,14 @@ class StashSimulationTest {
         boolean hasWaitedLong;
         boolean isOpen;
 
+        /** Whether it handles its stash at the stop message. A persistent actor never does. */
+        boolean emptiesAtStop;
+
+        /** The tells that the move has found in a stash, and how many the node has reported. */
+        final List<Letter> moved = new ArrayList<>();
+
+        long reported;
+
         Story(String id, Cluster cluster, SplittableRandom random) {
             this.id = id;
             this.cluster = cluster;
@@ -173,8 +186,12 @@ class StashSimulationTest {
             if (way == Way.REMINDER) {
                 letter.next = draw(way, turn, null);
             }
+            post(entity, letter);
+        }
+
+        private void post(EntityRef<String> entity, Letter letter) {
             note("posts " + letter);
-            if (way == Way.SEND) {
+            if (letter.way == Way.SEND) {
                 cluster.await(entity.send(Integer.toString(letter.number)));
                 letter.isStored = true;
                 letter.timesSet = 1;
@@ -216,6 +233,34 @@ class StashSimulationTest {
             cluster.time().advance(SECOND.multipliedBy(90));
         }
 
+        /** Its slot stops in order while messages wait in the stash, and starts again. */
+        void move(Entities<String> entities, EntityRef<String> entity) {
+            emptiesAtStop = random.nextBoolean();
+            entity.tell(CLOSE);
+            cluster.time().advance(SECOND);
+            for (int count = random.nextInt(1, 5); count > 0; count--) {
+                Letter letter = plainTell(Turn.STASHED);
+                if (random.nextBoolean()) {
+                    letter.way = Way.SEND;
+                } else {
+                    moved.add(letter);
+                }
+                post(entity, letter);
+            }
+            cluster.time().advance(SECOND);
+            note("moves");
+            long before = entities.stats().unknown();
+            drain(Tags.none().with("drained", "true"));
+            reported = entities.stats().unknown() - before;
+            isOpen = true;
+            drain(Tags.none());
+        }
+
+        private void drain(Tags tags) {
+            cluster.await(cluster.node(1).membership().updateTags(tags));
+            cluster.time().advance(SECOND.multipliedBy(10));
+        }
+
         void judge(String where) {
             String all = where + ", " + shape + (isSupervised ? ", supervised" : "") + ":\n" + String.join("\n", trace)
                     + "\n";
@@ -224,7 +269,12 @@ class StashSimulationTest {
                     .isFalse();
             assertThat(letters)
                     .as("%seach tell is handled once", all)
-                    .allMatch(each -> hasThrown || each.way != Way.TELL || each.runs == 1);
+                    .allMatch(each -> hasThrown || each.way != Way.TELL || each.runs == 1 || moved.contains(each));
+            assertThat(moved)
+                    .as("%sthe tells that the move has lost are those that it has reported", all)
+                    .allMatch(each -> each.runs <= 1)
+                    .filteredOn(each -> each.runs == 0)
+                    .hasSize((int) reported);
             assertThat(confirmed).as("%sthe order of durable messages", all).isEqualTo(sent);
             for (Letter each : letters.stream().filter(any -> any.isStored).toList()) {
                 assertThat(each.hasSucceeded).as("%s%s succeeds", all, each).isTrue();
@@ -303,6 +353,11 @@ class StashSimulationTest {
             return switch (shape) {
                 case PLAIN -> gate(entity, null);
                 case UNSTASHES_TO_SAME -> gate(entity, Behaviors.same());
+                case KEEPS_STASH ->
+                    Behaviors.withStash(
+                            100,
+                            stash -> Behaviors.supervise(gate(entity, stash, null))
+                                    .onFailure(SupervisorStrategy.restart()));
                 case PERSISTENT -> new Persistent(entity);
                 case RESUMES_PERSISTENT ->
                     Behaviors.<String>supervise(new Persistent(entity))
@@ -324,6 +379,13 @@ class StashSimulationTest {
         private Behavior<String> gate(
                 EntityContext entity, StashBuffer<String> stash, @Nullable Behavior<String> next) {
             return Behaviors.receiveMessage(message -> {
+                if (message.startsWith(STOP) && (isOpen || !emptiesAtStop)) {
+                    return Behaviors.stopped();
+                } else if (message.startsWith(STOP)) {
+                    isOpen = true;
+                    stash.stash(message);
+                    return Guards.unstashAll(stash, gate(entity, stash, null));
+                }
                 Letter letter = admit(message);
                 if (letter != null && !isOpen && letter.turn == Turn.STASHED) {
                     note("stashes " + message);
@@ -369,6 +431,9 @@ class StashSimulationTest {
             @Override
             public CommandHandler<String, Integer, Integer> commandHandler() {
                 return (_, message) -> {
+                    if (message.startsWith(STOP)) {
+                        return Effect().stop();
+                    }
                     Letter letter = admit(message);
                     if (letter == null) {
                         return Effect().none();
@@ -411,12 +476,15 @@ class StashSimulationTest {
                                     1,
                                     entity -> stories.get(Integer.parseInt(entity.id()))
                                             .behavior(entity))
+                            .withStopMessage(STOP, SECOND.multipliedBy(5))
                             .withListener(events::add));
             for (int i = 0; i < STORIES; i++) {
                 Story story = new Story(seed + "-" + i, cluster, random.split());
                 stories.add(story);
 
-                story.play(entities.entity(Integer.toString(i)));
+                EntityRef<String> entity = entities.entity(Integer.toString(i));
+                story.play(entity);
+                story.move(entities, entity);
 
                 story.judge("seed " + seed + ", story " + i);
                 assertThat(events).as("seed %d, story %d", seed, i).noneMatch(WorkerEvent.SetAside.class::isInstance);
