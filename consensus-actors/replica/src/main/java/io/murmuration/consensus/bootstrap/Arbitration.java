@@ -843,15 +843,17 @@ public final class Arbitration implements Permit {
         ClusterRecord next = first(former, isRestored ? seen.cluster() : fromReplica ? continued : drawn, source);
         next.state = fromReplica ? State.OPEN : State.FORMING;
         next.owesBackup |= isRestored;
+        ReplicaFacts own = fromReplica ? seen.store() : null;
+        next.continues(seen.cluster(), own == null ? 0 : own.lastIndex());
         claimed = next;
         Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
         String version = Objects.toString(calls.version(), "");
         note = new GenerationNote(
-                kind, settings.place(), next.store, next.generation, next.cluster, version, 0, source);
+                kind, settings.place(), next.store, next.generation, next.cluster, version, List.of(), 0, source);
         phase = Phase.BUILDING;
         renewal = null;
         survival.forget();
-        effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
+        effects.build(new Claim(note, former, fromReplica, own, next.quiet));
     }
 
     private ClusterRecord first(@Nullable ClusterRecord former, long cluster, long sourceMillis) {

@@ -38,6 +38,25 @@ public final class ClusterRecord {
      */
     private record Restore(long generation, long sourceMillis) {}
 
+    /**
+     * A cluster that has been replaced.
+     *
+     * @param index its last entry of which its successor knew, from the record or from its state
+     */
+    public record Former(long cluster, long index) {
+
+        /** Reads the two words of {@link #toString}, or a cluster alone, which has no known end. */
+        static Former parse(String text) {
+            String[] words = text.split(" ", -1);
+            return new Former(id(words[0]), words.length > 1 ? number(words[1]) : Long.MAX_VALUE);
+        }
+
+        @Override
+        public String toString() {
+            return Long.toHexString(cluster) + " " + index;
+        }
+    }
+
     /** The one of two voters that may take a group over in a term. */
     record Survivor(long replica, long term) {}
 
@@ -85,6 +104,12 @@ public final class ClusterRecord {
     /** Of an entry that was committed by then, and so is in the log of each later leader. */
     long index;
 
+    /**
+     * The {@link #lastIndex} of an earlier version whose swap was confirmed. Each claim knows that
+     * much, while it may miss this version, which a failover can take back.
+     */
+    long confirmedIndex;
+
     /** That leader has written a test file after it had applied this index; 0 for none. */
     long testedIndex;
 
@@ -110,7 +135,7 @@ public final class ClusterRecord {
 
     Rollbacks rollbacks = Rollbacks.NONE;
 
-    final List<Long> formers = new ArrayList<>();
+    final List<Former> formers = new ArrayList<>();
     final List<Address> voters = new ArrayList<>();
     final SortedMap<String, Survivor> survivors = new TreeMap<>();
 
@@ -133,17 +158,22 @@ public final class ClusterRecord {
             next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
             next.owesBackup = former.owesBackup();
-            next.formers.add(former.cluster);
+            next.formers.add(new Former(former.cluster, former.lastIndex()));
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
         return next;
     }
 
     /** Lists the clusters first that a record which has gone back does not know. */
-    void follow(List<Long> later) {
-        formers.removeAll(later);
+    void follow(List<Former> later) {
+        formers.removeIf(each -> later.stream().anyMatch(known -> known.cluster() == each.cluster()));
         formers.addAll(0, later);
         formers.subList(Math.min(FORMERS, formers.size()), formers.size()).clear();
+    }
+
+    /** Notes that this cluster begins with the entries of a former one up to that index. */
+    void continues(long former, long upTo) {
+        formers.replaceAll(each -> each.cluster() == former && each.index() < upTo ? new Former(former, upTo) : each);
     }
 
     /** @param sourceMillis when the backup was taken that a person has restored; 0 for none */
@@ -171,7 +201,10 @@ public final class ClusterRecord {
         loss = lost;
         beganMicros = wallMicros;
         hasBegunEmpty = state == State.FORMING && from == null;
-        backup = from == null ? backup : from;
+        if (from != null) {
+            backup = from;
+            continues(from.cluster(), from.index());
+        }
         isWhole = state == State.FORMING && lost.isEmpty();
         // A backup may lack writes of groups, and still have all of the store.
         boolean hasStore = lost.isEmpty() || (former != null && former.isWhole && Objects.equals(from, former.backup));
@@ -208,7 +241,7 @@ public final class ClusterRecord {
 
     /** Returns whether the logs and backups of a cluster are from before a person's restore. */
     public boolean isGivenUp(long other) {
-        int back = formers.indexOf(other);
+        int back = formerClusters().indexOf(other);
         return restore != null && other != cluster && (back < 0 || back >= generation - restore.generation());
     }
 
@@ -245,7 +278,12 @@ public final class ClusterRecord {
 
     /** Returns whether a cluster is known never to serve again. */
     public boolean isOver(long other) {
-        return other == cluster ? state == State.CLOSED : formers.contains(other);
+        return other == cluster ? state == State.CLOSED : formerClusters().contains(other);
+    }
+
+    /** The newest is the first. */
+    List<Long> formerClusters() {
+        return formers.stream().map(Former::cluster).toList();
     }
 
     /**
@@ -254,7 +292,7 @@ public final class ClusterRecord {
      */
     public List<Long> clustersWithLogs() {
         List<Long> all = new ArrayList<>(List.of(cluster));
-        all.addAll(formers.subList(0, Math.min(2, formers.size())));
+        all.addAll(formerClusters().subList(0, Math.min(2, formers.size())));
         all.removeIf(this::isGivenUp);
         int writer = backup == null ? -1 : all.indexOf(backup.cluster());
         return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
@@ -292,6 +330,11 @@ public final class ClusterRecord {
     /** Returns whether another leader has recorded a backup since that one was written. */
     boolean hasLaterBackup(Saved saved) {
         return backup != null && backup.cluster() == saved.cluster() && backup.index() > saved.index();
+    }
+
+    /** Returns the last entry of its cluster that this knows as committed. */
+    long lastIndex() {
+        return backup != null && backup.cluster() == cluster ? Math.max(index, backup.index()) : index;
     }
 
     /** Returns the last term in which an entry up to the recorded index can have been written. */
@@ -365,6 +408,9 @@ public final class ClusterRecord {
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
         lines.add("index " + index);
+        if (confirmedIndex != 0) {
+            lines.add("confirmed " + confirmedIndex);
+        }
         if (testedIndex != 0) {
             lines.add("tested " + testedIndex);
         }
@@ -385,7 +431,7 @@ public final class ClusterRecord {
             lines.add("rolled-back " + rollbacks.formerMicros() + " " + rollbacks.aliveMicros() + " "
                     + rollbacks.lastMicros());
         }
-        formers.forEach(each -> lines.add("former " + Long.toHexString(each)));
+        formers.forEach(each -> lines.add("former " + each));
         voters.forEach(each -> lines.add("voter " + each));
         survivors.forEach((group, each) ->
                 lines.add("survivor " + group + " " + Long.toHexString(each.replica()) + " " + each.term()));
@@ -431,6 +477,7 @@ public final class ClusterRecord {
             case "restored" -> restore = new Restore(number(words[1]), number(words[2]));
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
+            case "confirmed" -> confirmedIndex = number(words[1]);
             case "tested" -> testedIndex = number(words[1]);
             case "term" -> term = number(words[1]);
             case "leader" -> leader = id(words[1]);
@@ -444,7 +491,8 @@ public final class ClusterRecord {
             case "loss" -> loss = line.substring(words[0].length()).strip();
             case "alive" -> aliveMicros = number(words[1]);
             case "rolled-back" -> rollbacks = new Rollbacks(number(words[1]), number(words[2]), number(words[3]));
-            case "former" -> formers.add(id(words[1]));
+            case "former" ->
+                formers.add(Former.parse(line.substring(words[0].length()).strip()));
             case "voter" -> voters.add(Address.parse(words[1]));
             case "survivor" -> survivors.put(words[1], new Survivor(id(words[2]), number(words[3])));
             default -> {}

@@ -3,6 +3,7 @@ package io.murmuration.consensus.bootstrap;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,15 @@ final class Consent {
         boolean runs = changes >= CHANGES_OF_A_RUNNING_CLUSTER && record.state != State.CLOSED;
         long generation = isLater || runs ? ENDED : record.generation;
         return new GenerationNote(
-                Kind.RESTORED, place, record.store, generation, cluster, "", own.madeMicros(), own.sourceMillis());
+                Kind.RESTORED,
+                place,
+                record.store,
+                generation,
+                cluster,
+                "",
+                List.of(),
+                own.madeMicros(),
+                own.sourceMillis());
     }
 
     static boolean hasEnded(GenerationNote note) {
@@ -49,6 +58,6 @@ final class Consent {
     /** Returns whether the cluster of a node that was recovered as it ran has gone on by itself. */
     static boolean wasNeedless(long cluster, ClusterRecord record) {
         return ClusterIdLineage.continues(cluster, record.cluster)
-                || record.formers.stream().anyMatch(former -> ClusterIdLineage.continues(cluster, former));
+                || record.formerClusters().stream().anyMatch(former -> ClusterIdLineage.continues(cluster, former));
     }
 }

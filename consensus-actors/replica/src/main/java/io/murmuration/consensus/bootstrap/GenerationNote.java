@@ -1,5 +1,6 @@
 package io.murmuration.consensus.bootstrap;
 
+import io.murmuration.consensus.bootstrap.ClusterRecord.Former;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param place a hash of where the arbiter is
  * @param store the lasting id in that record
- * @param version of the record against which an unclaimed cluster is swapped in; empty for none.
- *     Once a record has named the cluster, this text has its {@link #formers}
+ * @param version of the record against which an unclaimed cluster is swapped in; empty for none
+ * @param formers of a cluster that a record has named, the newest first
  * @param madeMicros the wall clock when a person restored or recovered the stopped node; else 0
  * @param sourceMillis when the backup was taken that a person has restored, until a record has that
  *     time; else 0
@@ -26,6 +27,7 @@ public record GenerationNote(
         long generation,
         long cluster,
         String version,
+        List<Former> formers,
         long madeMicros,
         long sourceMillis) {
 
@@ -59,25 +61,17 @@ public record GenerationNote(
     public static final GenerationNote RESTORED = restoredAt(0, 0);
 
     public GenerationNote(Kind kind, int place, long store, long generation, long cluster, String version) {
-        this(kind, place, store, generation, cluster, version, 0, 0);
+        this(kind, place, store, generation, cluster, version, List.of(), 0, 0);
     }
 
     /** Returns the note that a person leaves in the directory of a stopped node. */
     public static GenerationNote restoredAt(long wallMicros, long sourceMillis) {
-        return new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "", wallMicros, sourceMillis);
+        return new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "", List.of(), wallMicros, sourceMillis);
     }
 
     static GenerationNote of(Kind kind, int place, ClusterRecord record) {
-        String formers = record.formers.stream().map(Long::toHexString).collect(Collectors.joining(" "));
-        return new GenerationNote(kind, place, record.store, record.generation, record.cluster, formers);
-    }
-
-    /** Returns the clusters before one that a record has named, the newest first. */
-    List<Long> formers() {
-        return Stream.of(version.split(" "))
-                .filter(each -> each.matches("[0-9a-f]{1,16}"))
-                .map(each -> Long.parseUnsignedLong(each, 16))
-                .toList();
+        List<Former> formers = List.copyOf(record.formers);
+        return new GenerationNote(kind, place, record.store, record.generation, record.cluster, "", formers, 0, 0);
     }
 
     /** Returns whether there is a note, and a person has made its cluster. */
@@ -101,7 +95,8 @@ public record GenerationNote(
     }
 
     public byte[] encode() {
-        byte[] text = version.getBytes(StandardCharsets.UTF_8);
+        String lines = formers.stream().map(each -> "\n" + each).collect(Collectors.joining("", version, ""));
+        byte[] text = lines.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(1 + NUMBER_BYTES + text.length)
                 .put((byte) kind.letter)
                 .putInt(place)
@@ -129,8 +124,10 @@ public record GenerationNote(
                 long cluster = in.getLong();
                 long made = in.getLong();
                 long source = in.getLong();
-                String version = StandardCharsets.UTF_8.decode(in).toString();
-                return new GenerationNote(kind, place, store, generation, cluster, version, made, source);
+                String[] lines = StandardCharsets.UTF_8.decode(in).toString().split("\n", -1);
+                List<Former> formers =
+                        Stream.of(lines).skip(1).map(Former::parse).toList();
+                return new GenerationNote(kind, place, store, generation, cluster, lines[0], formers, made, source);
             }
         }
         throw new IllegalArgumentException("the note of the generation has an unknown form");

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.bootstrap;
 
+import io.murmuration.consensus.bootstrap.ClusterRecord.Former;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.group.ReplicaFacts;
 import java.util.List;
@@ -44,6 +45,9 @@ final class Ownership {
     /** Of the record that this node has last found, if its store is idle; else null. */
     private @Nullable String versionOfIdle;
 
+    /** The record as it was when it last named the cluster of this process. */
+    private @Nullable ClusterRecord lastOwn;
+
     /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
     boolean isFollowed;
 
@@ -62,6 +66,8 @@ final class Ownership {
      * went away. So this counts as an outage, in which the node keeps its replica for a handover.
      */
     boolean findsIdleStore(@Nullable GenerationNote note, @Nullable String version, @Nullable ClusterRecord record) {
+        ClusterRecord before = calls.record();
+        lastOwn = note != null && before != null && before.cluster == note.cluster() ? before : lastOwn;
         boolean isIdle = note != null
                 && note.isRecorded()
                 && record != null
@@ -74,18 +80,25 @@ final class Ownership {
 
     /**
      * A copy of the own store that has gone on without this cluster is another store too. The later
-     * of the two then lists its former clusters far enough back, and the other is missing.
+     * of the two then lists its former clusters far enough back, and the other is missing. Or the
+     * other has recorded more than the later one knows. A true claim replaces the last confirmed
+     * version of the record, so this one was made on a copy.
      */
-    private static boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
-        if (record.store != note.store()) {
-            return true;
+    private boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
+        if (record.store != note.store() || record.cluster == note.cluster()) {
+            return record.store != note.store();
         }
         long ahead = record.generation - note.generation();
-        List<Long> formers = ahead >= 0 ? record.formers : note.formers();
-        return record.cluster != note.cluster()
-                && Math.abs(ahead) <= formers.size()
-                && !record.isOver(note.cluster())
-                && !note.formers().contains(record.cluster);
+        if (!record.isOver(note.cluster())
+                && note.formers().stream().noneMatch(each -> each.cluster() == record.cluster)) {
+            return Math.abs(ahead) <= (ahead >= 0 ? record.formers : note.formers()).size();
+        }
+        return hasOutrun(record, note.formers()) || (lastOwn != null && hasOutrun(lastOwn, record.formers));
+    }
+
+    private static boolean hasOutrun(ClusterRecord record, List<Former> formers) {
+        return formers.stream()
+                .anyMatch(each -> each.cluster() == record.cluster && each.index() < record.confirmedIndex);
     }
 
     /** Returns what an operator has to mend if there is no record; else empty. */

@@ -267,6 +267,9 @@ final class RecordCalls {
     void swap(ClusterRecord next, long now) {
         begin(Call.SWAP, now);
         next.nonce = random.nextLong();
+        if (isConfirmed && record != null && record.cluster == next.cluster) {
+            next.confirmedIndex = record.lastIndex();
+        }
         swapped = next;
         effects.swap(version, next.encode());
     }

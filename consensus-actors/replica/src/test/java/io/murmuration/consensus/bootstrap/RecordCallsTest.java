@@ -37,7 +37,7 @@ class RecordCallsTest {
             backup a.backup c0 5 6
             whole false
             loss the backup a.backup
-            former c0
+            former c0 0
             voter [::1]:7100
             survivor store b 7
             end

@@ -348,6 +348,79 @@ class LateMountTest {
         }
     }
 
+    /** Returns a copy that names the running cluster, which has then stored "real" and crashed. */
+    private Path crashAfterCopy(Platform platform, Instance real) throws IOException {
+        platform.pass(A_WHILE);
+        Path covered = copyOfFolder();
+        put(platform, "real");
+        platform.pass(A_WHILE.multipliedBy(4));
+        platform.crash(List.of(real));
+        mount(covered);
+        return covered;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, false", "false, 1, false", "true, 2, false", "true, 1, true"})
+    void aClaimOnACopyThatNamesTheRealClusterDoesNotReplaceThat(boolean leased, int runs, boolean restarts)
+            throws IOException {
+        try (Platform platform = platform(leased, "expect = 1\nbackup.every = 1 min")) {
+            crashAfterCopy(platform, platform.start(1).get(0));
+            for (int run = 1; run < runs; run++) {
+                platform.stop(platform.start(1));
+            }
+            Instance misled = platform.start(1).get(0);
+
+            mount(folder);
+            if (restarts) {
+                platform.crash(List.of(misled));
+                platform.restart(misled);
+            }
+            platform.pass(A_WHILE);
+            platform.stop(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aClusterDoesNotFollowAClaimThatWasMadeOnACopyOfItsRecord() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            Instance first = platform.start(1).get(0);
+            Path covered = crashAfterCopy(platform, first);
+            platform.stop(platform.start(1));
+            mount(folder);
+            Instance real = platform.restart(first);
+            platform.pass(A_WHILE);
+
+            mount(covered);
+            platform.pass(A_WHILE.multipliedBy(3));
+            assertThat(real.waiting).contains("if the volume is away, mount it");
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, real)).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aClusterEntersItselfInACopyThatNamesTheClusterWhichItHasClaimed() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            platform.start(1);
+            platform.pass(A_WHILE);
+            put(platform, "old");
+            platform.pass(A_WHILE);
+            platform.crash(platform.running);
+            Path copy = copyOfFolder();
+            Instance next = platform.start(1).get(0);
+
+            mount(copy);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+
+            assertThat(read(platform, next)).isEqualTo("real");
+        }
+    }
+
     @Test
     void aNodeThatRestartsWithTheSettingOfAForkKeepsItsStore() throws IOException {
         try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
@@ -382,6 +455,26 @@ class LateMountTest {
             put(platform, "real");
 
             assertThat(read(platform, real)).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void oneOfTwoVotersDoesNotGoOnAloneInAnOldCopy() throws IOException {
+        try (Platform platform = platform(true, "expect = 2")) {
+            platform.stop(platform.start(2));
+            Path copy = copyOfFolder();
+            List<Instance> voters = platform.start(2);
+            put(platform, "real");
+            platform.pass(A_WHILE);
+
+            platform.crash(voters.subList(0, 1));
+            mount(copy);
+            platform.pass(A_WHILE.multipliedBy(4));
+            assertThat(voters.get(1).waiting).contains("has gone back", "raft recover --data");
+            mount(folder);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(read(platform, voters.get(1))).isEqualTo("real");
         }
     }
 

@@ -240,8 +240,11 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     /** Without a lease, a newcomer cannot know of the record, so none starts. */
     private void unmount() {
         boolean isEmpty = random.nextBoolean();
+        boolean isCopy = !isEmpty && random.nextBoolean();
+        // Only a process that has seen the record since the copy can tell it from a true claim.
+        boolean isClaimed = isCopy && random.nextInt(3) == 0;
         if (!isEmpty) {
-            leaveOtherStore(random.nextBoolean());
+            leaveOtherStore(isCopy, isClaimed);
         }
         List<Pod> old = staying();
         int spared = random.nextInt(6);
@@ -251,7 +254,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         int step = random.nextInt(3);
         if (step == 0) {
             old.forEach(this::stop);
-        } else if (step == 1 && plan().hasLease()) {
+        } else if (step == 1 && plan().hasLease() && !isClaimed) {
             for (Pod pod : old) {
                 start(1);
                 simulation().runUntil(nowNanos() + 2 * SECOND + random.nextLong(10 * SECOND));
@@ -273,10 +276,17 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         settle();
     }
 
-    /** Another deployment runs under the mount point, perhaps on a copy of this store, and ends. */
-    private void leaveOtherStore(boolean isCopy) {
+    /**
+     * Another deployment runs under the mount point, perhaps on a copy of this store, and ends.
+     *
+     * @param isClaimed whether the copy names the cluster that goes on here
+     */
+    private void leaveOtherStore(boolean isCopy, boolean isClaimed) {
         Deployment other = new Deployment(DeployPlan.single(random.nextLong(Long.MAX_VALUE)), Timeline.NONE);
-        if (isCopy) {
+        if (isClaimed) {
+            other.arbiter.copy(arbiter);
+            simulation().runUntil(nowNanos() + 20 * SECOND);
+        } else if (isCopy) {
             int size = staying().size();
             retire(staying(), true);
             other.arbiter.copy(arbiter);

@@ -118,8 +118,11 @@ final class DeploymentBugs {
                     .at("bootstrap.Ownership", "return isIdle;", "return false;")
                     .foundBy("PROGRESS", "WRITES_KEPT", "SOUND"),
             Bug.of("arbiter", "a cluster enters itself in a copy of its store that has gone on")
-                    .at("bootstrap.Ownership", "Math.abs(ahead) <= formers.size()", "ahead >= 0")
+                    .at("bootstrap.Ownership", "return Math.abs(ahead) <=", "return ahead >= 0 && ahead <=")
                     .foundBy("MOUNT_POINT_LEFT"),
+            Bug.of("arbiter", "a cluster follows a claim that was made on a copy of its record")
+                    .at("bootstrap.Ownership", "each.index() < record.confirmedIndex", "false")
+                    .foundBy("MOUNT_POINT_LEFT", "PROGRESS", "WRITES_KEPT", "ONE_CLUSTER"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
                             "life.Generations",
