@@ -230,7 +230,7 @@ final class ArbiterLink implements ArbiterCalls {
         onVolume.follow(known);
         onMountPoint.follow(known);
         ClusterRecord record = known.record();
-        recorded = record == null || known.hasForeignRecord() ? recorded : record.cluster();
+        recorded = record == null || known.hasForeignRecord() ? 0 : record.cluster();
         hasWorked = known.hasWorked();
         owesBackup = known.owesBackup();
         Invariant.NO_FALSE_ALARM.require(

@@ -284,6 +284,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     private void leaveOtherStore(boolean isCopy, boolean isClaimed) {
         Deployment other = new Deployment(DeployPlan.single(random.nextLong(Long.MAX_VALUE)), Timeline.NONE);
         if (isClaimed) {
+            note("arbiter", "is copied while its cluster runs");
             other.arbiter.copy(arbiter);
             simulation().runUntil(nowNanos() + 20 * SECOND);
         } else if (isCopy) {

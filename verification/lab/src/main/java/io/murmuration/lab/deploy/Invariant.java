@@ -13,6 +13,7 @@ public enum Invariant implements Guarantee {
     RESTORE_STANDS("no write that a restore has given up comes back once the record has named the restored cluster"),
     BACKUP_FOUND("the record names only backups that lie beside it"),
     MOUNT_POINT_LEFT("no instance writes a record under the mount point of a volume that is away, or fills it up"),
+    STORE_OUTLASTS_MOUNT("no instance leaves the current cluster for a record under the mount point"),
     BACKUP_FIRST("the last backup of a node waits for no log to close, whose disk may hang"),
     FINAL_BACKUP_REPEATED("the last voter waits for an arbiter that is away as long as it would for an heir"),
     HEIR_CAN_SAVE("an instance that stops leaves a backup or its files, unless another has reached the arbiter since"),

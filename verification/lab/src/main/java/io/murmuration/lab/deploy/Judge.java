@@ -448,6 +448,16 @@ final class Judge {
         world.broke(new Violation(Invariant.MOUNT_POINT_LEFT, "a record there names " + shown(record.cluster())));
     }
 
+    /** What lies under the mount point replaces no cluster. */
+    void startsOver(Node node) {
+        ClusterRecord record = world.arbiter.record;
+        if (node.pod.standing instanceof Standing.Initialised(long id, _) && world.troubles.lacksVolume(node.place)) {
+            Invariant.STORE_OUTLASTS_MOUNT.require(
+                    record == null || record.cluster() != id || record.isOver(id),
+                    () -> node + " gives cluster " + shown(id) + " up");
+        }
+    }
+
     void backupFailed(long id) {
         cluster(id).failedBackups++;
     }

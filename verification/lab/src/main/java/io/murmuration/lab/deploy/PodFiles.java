@@ -273,6 +273,7 @@ final class PodFiles implements NodeFiles {
     @Override
     public void setAside(String why) {
         node.note("starts over: " + why);
+        world.judge.startsOver(node);
         pod.reset(new Standing.Empty(true));
     }
 

@@ -122,7 +122,7 @@ final class DeploymentBugs {
                     .foundBy("MOUNT_POINT_LEFT"),
             Bug.of("arbiter", "a cluster follows a claim that was made on a copy of its record")
                     .at("bootstrap.Ownership", "each.index() < record.confirmedIndex", "false")
-                    .foundBy("MOUNT_POINT_LEFT", "PROGRESS", "WRITES_KEPT", "ONE_CLUSTER"),
+                    .foundBy("STORE_OUTLASTS_MOUNT"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
                             "life.Generations",
