@@ -20,6 +20,7 @@ import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.membership.WireMessage;
 import io.murmuration.membership.member.Tags;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
@@ -678,6 +679,59 @@ class StashedMessagesTest {
         pass(40);
 
         assertThat(handled).containsExactly("pay", "after");
+    }
+
+    private enum Switch implements WireMessage {
+        BUSY,
+        DONE,
+        THROW,
+        ON,
+        OFF,
+        GET
+    }
+
+    /** Returns an entity that is idle again after a restart, with what it had stashed. */
+    private EntityRef<Switch> lamp() {
+        Function<EntityContext, Behavior<Switch>> lamp = _ -> Behaviors.withStash(
+                10, stash -> Behaviors.supervise(lamp(stash, false)).onFailure(SupervisorStrategy.restart()));
+        return cluster.node(1)
+                .coordination()
+                .entities(EntityType.of("lamp", Switch.class, 1, lamp).withListener(events::add))
+                .entity("hall");
+    }
+
+    private Behavior<Switch> lamp(StashBuffer<Switch> stash, boolean isBusy) {
+        return Behaviors.receiveMessage(message -> switch (message) {
+            case BUSY -> lamp(stash, true);
+            case DONE -> Guards.unstashAll(stash, lamp(stash, false));
+            case THROW -> throw new IllegalStateException("as the test wants");
+            default -> {
+                if (isBusy) {
+                    stash.stash(message);
+                } else {
+                    handled.add(message.name());
+                }
+                yield Behaviors.same();
+            }
+        });
+    }
+
+    @Test
+    void aMessageThatComesAgainLeavesTheStashAndNoEqualTellDoes() {
+        List.of(Switch.BUSY, Switch.ON, Switch.GET).forEach(lamp()::tell);
+        pass(3);
+        cluster.await(lamp().send(Switch.ON));
+        cluster.await(lamp().send(Switch.OFF));
+        pass(3);
+        List.of(Switch.GET, Switch.ON, Switch.THROW).forEach(lamp()::tell);
+        pass(15);
+        assertThat(handled).containsExactly("ON", "OFF");
+
+        lamp().tell(Switch.DONE);
+        pass(90);
+
+        assertThat(handled).containsExactly("ON", "OFF", "ON", "GET", "GET", "ON");
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
     }
 
     private void drain(boolean does) {

@@ -7,6 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.StashBuffer;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EventHandler;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -174,6 +176,55 @@ class StashedWorkTest {
         cluster.await(cluster.node(1).membership().updateTags(Tags.none().with("drained", "true")));
         settle();
 
+        assertThat(cluster.node(1).coordination().entities(type()).stats().unknown())
+                .isEqualTo(2);
+    }
+
+    /** Has a stash of its own in a field, and stops after a write. */
+    private final class Hoarder extends EventSourcedBehavior<String, Integer, Integer> {
+
+        private final StashBuffer<String> stash;
+
+        Hoarder(StashBuffer<String> stash) {
+            super(PersistenceId.ofUniqueId("hoarder"));
+            this.stash = stash;
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<String, Integer, Integer> commandHandler() {
+            return newCommandHandlerBuilder()
+                    .forAnyState()
+                    .onCommand("end"::equals, _ -> Effect().persist(1).thenStop())
+                    .onCommand("by effect"::equals, _ -> Effect().stash())
+                    .onAnyCommand(command -> {
+                        stash.stash(command);
+                        return Effect().none();
+                    });
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return Integer::sum;
+        }
+    }
+
+    @Test
+    void bothStashesOfAPersistentActorAreSeenAlsoIfItStopsAfterAWrite() {
+        Iterator<Boolean> isFirstLife = List.of(true, false).iterator();
+        behavior = entity -> isFirstLife.next() ? Behaviors.withStash(10, Hoarder::new) : ready(entity);
+        tell("by effect", "in field");
+        cluster.await(ann().send("pay"));
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        tell("end");
+        settle();
+
+        assertThat(handled).containsExactly("pay");
         assertThat(cluster.node(1).coordination().entities(type()).stats().unknown())
                 .isEqualTo(2);
     }

@@ -71,14 +71,19 @@ final class AkkaStash {
             Pattern.compile("(SaveSnapshot(Success|Failure)|WriteMessageRejected|\\$(Upsert|Delete)Success\\$)$");
 
     /** The fields that lead from the interceptor of a persistent actor to its stashes. */
-    private record Way(Field state, Field ofEffects, Field ofWrites) {}
+    private record Way(Field state, Field ofEffects, Field ofWrites, Field setup, Field handler) {}
 
     private static final ClassValue<Way> WAYS = new ClassValue<>() {
         @Override
         protected Way computeValue(Class<?> interceptor) {
             Field state = field(interceptor, "stashState$1");
+            Field setup = field(interceptor, "Setup$1");
             return new Way(
-                    state, field(state.getType(), "_userStashBuffer"), field(state.getType(), "_internalStashBuffer"));
+                    state,
+                    field(state.getType(), "_userStashBuffer"),
+                    field(state.getType(), "_internalStashBuffer"),
+                    setup,
+                    field(setup.getType(), "commandHandler"));
         }
     };
 
@@ -222,16 +227,27 @@ final class AkkaStash {
         return running.getClass().getMethod("tryUnstashOne", Behavior.class).invoke(running, state);
     }
 
-    /** Returns the stash that a persistent actor fills by its effects; null for another actor. */
-    static @Nullable StashBuffer<?> ownStash(Behavior<?> behavior) {
+    /**
+     * What a persistent actor has of its application.
+     *
+     * @param stash is filled by its effects
+     * @param handler of its commands, which may have further stashes
+     */
+    record Persistent(StashBuffer<?> stash, Object handler) {}
+
+    /** Returns null for another actor. */
+    static @Nullable Persistent persistentIn(Behavior<?> behavior) {
         if (!(behavior instanceof InterceptorImpl<?, ?> outer)) {
             return null;
         } else if (!isOfPersistence(outer.interceptor())) {
-            return ownStash(outer.nestedBehavior());
+            return persistentIn(outer.nestedBehavior());
         }
         Way way = WAYS.get(outer.interceptor().getClass());
         Object state = Objects.requireNonNull(read(way.state(), outer.interceptor()));
-        return state(behavior).endsWith(HANDLING) ? (StashBuffer<?>) read(way.ofEffects(), state) : null;
+        Object setup = Objects.requireNonNull(read(way.setup(), outer.interceptor()));
+        return new Persistent(
+                (StashBuffer<?>) Objects.requireNonNull(read(way.ofEffects(), state)),
+                Objects.requireNonNull(read(way.handler(), setup)));
     }
 
     static boolean wouldTake(Behavior<?> behavior) {

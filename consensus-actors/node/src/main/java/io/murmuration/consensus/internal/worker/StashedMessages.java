@@ -42,7 +42,11 @@ final class StashedMessages {
      */
     private static final class Waiting {
         final Stored message;
+        final Object opened;
         final Stashes stashes;
+
+        /** How often the same object, as a constant, was in the stashes when the message came. */
+        final int ahead;
 
         /** The elements that are the message, or may be. */
         final Set<Object> parts = Stashes.byIdentity();
@@ -80,7 +84,9 @@ final class StashedMessages {
 
         Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
+            this.opened = opened;
             this.stashes = stashes;
+            ahead = stashes.count(opened);
             parts.add(opened);
         }
 
@@ -105,6 +111,13 @@ final class StashedMessages {
                 successor.drop();
             }
             StashedMessages.fail(handled, why);
+        }
+
+        /** It comes again, and later messages would pass it. What only may be a copy has to stay. */
+        void withdraw() {
+            if (parts.contains(opened)) {
+                stashes.remove(opened, ahead);
+            }
         }
 
         void resume() {
@@ -241,6 +254,10 @@ final class StashedMessages {
         all.add(waiting);
         return () -> {
             waiting.isNew = false;
+            if (waiting.ahead > 0 && waiting.stashes.count(opened) <= waiting.ahead) {
+                // The stashes have that object only for earlier messages.
+                waiting.parts.remove(opened);
+            }
             if (waiting.parts.isEmpty() && !waiting.handled.isCompletedExceptionally()) {
                 all.remove(waiting);
                 return null;
@@ -265,6 +282,7 @@ final class StashedMessages {
                     && Arrays.equals(
                             each.message.packed().bytes(), message.packed().bytes())) {
                 if (each.mayBeForgotten) {
+                    each.withdraw();
                     failEach(each::equals, RESTARTED);
                     return null;
                 }
@@ -371,7 +389,9 @@ final class StashedMessages {
     }
 
     private void restarted() {
-        failMoved(RESTARTED);
+        List<Waiting> moved = all.stream().filter(Waiting::hasMoved).toList();
+        moved.forEach(Waiting::withdraw);
+        failEach(moved::contains, RESTARTED);
         all.forEach(each -> each.isInDoubt = true);
     }
 

@@ -3,11 +3,13 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
 import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.internal.worker.AkkaStash.Persistent;
 import io.murmuration.consensus.internal.worker.UnstashGuard.Deferred;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -23,6 +25,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.runtime.BoxedUnit;
 
@@ -40,6 +44,7 @@ final class Stashes {
 
     private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
     private static final String TYPED = Behavior.class.getPackageName();
+    private static final String PERSISTENCE = AKKA + "persistence.typed";
     private static final String VIEWS = Collections.class.getName() + "$";
     private static final Field OWNER = AkkaStash.field(StashBufferImpl.class, "ctx");
 
@@ -52,7 +57,7 @@ final class Stashes {
         protected List<Field> computeValue(Class<?> type) {
             String name = type.getName();
             if (name.startsWith("java.")
-                    || (name.startsWith(AKKA) && !name.startsWith(TYPED))
+                    || (name.startsWith(AKKA) && !buildsBehaviors(type))
                     || WITHOUT_STASH.stream().anyMatch(each -> each.isAssignableFrom(type))) {
                 return List.of();
             }
@@ -104,45 +109,19 @@ final class Stashes {
      * Counts the elements of the stashes that a behavior has, or an object that it refers to. Each
      * actor that stops is searched, so this goes no deeper, and reads no collection.
      */
-    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     static int countNear(ActorContext<?> actor, Behavior<?> behavior) {
-        Set<StashBuffer<?>> found = byIdentity();
-        Set<Object> seen = byIdentity();
-        ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
-        while (seen.size() < MAX_ELEMENTS && !open.isEmpty()) {
-            Object each = open.remove();
-            if (each instanceof StashBufferImpl<?> stash) {
-                if (AkkaStash.read(OWNER, stash) == actor) {
-                    found.add(stash);
-                }
-            } else if (seen.add(each)) {
-                StashBuffer<?> ofEffects = each instanceof Behavior<?> inner ? AkkaStash.ownStash(inner) : null;
-                if (ofEffects != null) {
-                    found.add(ofEffects);
-                }
-                ArrayDeque<Object> next = new ArrayDeque<>();
-                referredBy(each, next);
-                if (!isPartOfBehavior(each)) {
-                    next.removeIf(other -> !(other instanceof StashBufferImpl));
-                }
-                open.addAll(next);
-            }
-        }
-        return found.stream().mapToInt(StashBuffer::size).sum();
-    }
-
-    private static boolean isPartOfBehavior(Object object) {
-        Class<?> type = object.getClass();
-        return object instanceof Behavior || type.isHidden() || type.getName().startsWith(TYPED);
+        Stashes near = new Stashes(actor, Behaviors.empty(), List.of());
+        near.search(behavior, false);
+        return near.all.stream().mapToInt(StashBuffer::size).sum();
     }
 
     /** Adds those of a later behavior. */
-    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void follow(Behavior<?> behavior) {
-        StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
-        if (ofEffects != null) {
-            all.add(ofEffects);
-        }
+        search(behavior, true);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
+    private void search(Behavior<?> behavior, boolean isDeep) {
         Set<Object> seen = byIdentity();
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
         // Most elements of collections are data, which would use the bound up.
@@ -154,12 +133,40 @@ final class Stashes {
                     all.add(stash);
                 }
             } else if (seen.add(each)) {
-                referredBy(each, open);
-                if (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each)) {
+                if (each instanceof Behavior<?> inner && AkkaStash.persistentIn(inner) instanceof Persistent own) {
+                    all.add(own.stash());
+                    open.add(own.handler());
+                }
+                if (isDeep) {
+                    referredBy(each, open::add, true);
+                } else {
+                    nearTo(each, open);
+                }
+                if (isDeep && (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each))) {
                     elementsOf(each, open, later);
                 }
             }
         }
+    }
+
+    private static void nearTo(Object owner, ArrayDeque<Object> open) {
+        boolean isOfAkka = buildsBehaviors(owner.getClass());
+        boolean isPartOfBehavior =
+                isOfAkka || owner instanceof Behavior || owner.getClass().isHidden();
+        referredBy(
+                owner,
+                next -> {
+                    if (isPartOfBehavior || next instanceof StashBufferImpl) {
+                        open.add(next);
+                    }
+                },
+                isOfAkka);
+    }
+
+    /** Returns whether a class of Akka holds the handlers of an application. */
+    private static boolean buildsBehaviors(Class<?> type) {
+        String name = type.getName();
+        return name.startsWith(TYPED) || (name.startsWith(PERSISTENCE) && name.contains(".javadsl."));
     }
 
     /** A view returns the spliterator of its collection, whose class tells what that is. */
@@ -193,22 +200,58 @@ final class Stashes {
         }
     }
 
-    private static void referredBy(Object owner, ArrayDeque<Object> open) {
+    private static void referredBy(Object owner, Consumer<Object> open, boolean readsArrays) {
         if (owner instanceof Optional<?> holder) {
-            holder.ifPresent(open::add);
+            holder.ifPresent(open);
         } else if (owner instanceof AtomicReference<?> holder) {
-            Optional.ofNullable(holder.get()).ifPresent(open::add);
+            Optional.ofNullable(holder.get()).ifPresent(open);
         }
         for (Field way : WAYS.get(owner.getClass())) {
             Object next = AkkaStash.read(way, owner);
             // A builder has its handlers in an array or a list. The last is as near as the first.
-            if (next instanceof Object[] few && few.length <= MAX_ELEMENTS) {
-                Stream.of(few).filter(Objects::nonNull).forEach(open::add);
+            if (next instanceof Object[] few && readsArrays && few.length <= MAX_ELEMENTS) {
+                Stream.of(few).filter(Objects::nonNull).forEach(open);
             } else if (next instanceof scala.collection.immutable.List<?> handlers
-                    && owner.getClass().getName().startsWith(TYPED)) {
-                handlers.foreach(open::add);
+                    && buildsBehaviors(owner.getClass())) {
+                handlers.foreach(each -> {
+                    open.accept(each);
+                    return BoxedUnit.UNIT;
+                });
             } else if (next != null) {
-                open.add(next);
+                open.accept(next);
+            }
+        }
+    }
+
+    /** Returns how often an object waits. A constant may have been sent several times. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
+    int count(Object element) {
+        int[] count = {0};
+        forEach(each -> count[0] += each == element ? 1 : 0);
+        return count[0];
+    }
+
+    /**
+     * Takes an element out of its stash. Akka has no method for that, so this fills it anew.
+     *
+     * @param ahead how often the same object comes before it
+     */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // It gets its own elements back.
+    void remove(Object element, int ahead) {
+        for (StashBuffer<?> stash : all) {
+            List<Object> kept = new ArrayList<>();
+            stash.foreach(each -> {
+                kept.add(each);
+                return BoxedUnit.UNIT;
+            });
+            int[] places = IntStream.range(0, kept.size())
+                    .filter(i -> kept.get(i) == element)
+                    .toArray();
+            if (places.length > ahead) {
+                kept.remove(places[ahead]);
+                stash.clear();
+                kept.forEach(((StashBuffer<Object>) stash)::stash);
+                return;
             }
         }
     }
@@ -216,13 +259,17 @@ final class Stashes {
     /** Returns the elements of all stashes, by their identity. */
     Set<Object> elements() {
         Set<Object> elements = byIdentity();
-        deferred.forEach(each -> elements.add(each.element));
+        forEach(elements::add);
+        return elements;
+    }
+
+    private void forEach(Consumer<Object> action) {
+        deferred.forEach(each -> action.accept(each.element));
         for (StashBuffer<?> stash : all) {
             stash.foreach(element -> {
-                elements.add(AkkaStash.commandOf(element));
+                action.accept(AkkaStash.commandOf(element));
                 return BoxedUnit.UNIT;
             });
         }
-        return elements;
     }
 }
