@@ -843,8 +843,6 @@ public final class Arbitration implements Permit {
         ClusterRecord next = first(former, isRestored ? seen.cluster() : fromReplica ? continued : drawn, source);
         next.state = fromReplica ? State.OPEN : State.FORMING;
         next.owesBackup |= isRestored;
-        ReplicaFacts own = fromReplica ? seen.store() : null;
-        next.continues(seen.cluster(), own == null ? 0 : own.lastIndex());
         claimed = next;
         Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
         String version = Objects.toString(calls.version(), "");
@@ -853,7 +851,7 @@ public final class Arbitration implements Permit {
         phase = Phase.BUILDING;
         renewal = null;
         survival.forget();
-        effects.build(new Claim(note, former, fromReplica, own, next.quiet));
+        effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
     }
 
     private ClusterRecord first(@Nullable ClusterRecord former, long cluster, long sourceMillis) {

@@ -41,9 +41,9 @@ public final class ClusterRecord {
     /**
      * A cluster that has been replaced.
      *
-     * @param index its last entry of which its successor knew, from the record or from its state
+     * @param renewals those of the record that its successor has replaced
      */
-    public record Former(long cluster, long index) {
+    public record Former(long cluster, long renewals) {
 
         /** Reads the two words of {@link #toString}, or a cluster alone, which has no known end. */
         static Former parse(String text) {
@@ -53,7 +53,7 @@ public final class ClusterRecord {
 
         @Override
         public String toString() {
-            return Long.toHexString(cluster) + " " + index;
+            return Long.toHexString(cluster) + " " + renewals;
         }
     }
 
@@ -104,11 +104,8 @@ public final class ClusterRecord {
     /** Of an entry that was committed by then, and so is in the log of each later leader. */
     long index;
 
-    /**
-     * The {@link #lastIndex} of an earlier version whose swap was confirmed. Each claim knows that
-     * much, while it may miss this version, which a failover can take back.
-     */
-    long confirmedIndex;
+    /** How many earlier swaps of this cluster their writers knew as confirmed. */
+    long renewals;
 
     /** That leader has written a test file after it had applied this index; 0 for none. */
     long testedIndex;
@@ -158,7 +155,7 @@ public final class ClusterRecord {
             next.aliveMicros = former.aliveMicros;
             next.rollbacks = former.rollbacks;
             next.owesBackup = former.owesBackup();
-            next.formers.add(new Former(former.cluster, former.lastIndex()));
+            next.formers.add(new Former(former.cluster, former.renewals));
             former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
         }
         return next;
@@ -169,11 +166,6 @@ public final class ClusterRecord {
         formers.removeIf(each -> later.stream().anyMatch(known -> known.cluster() == each.cluster()));
         formers.addAll(0, later);
         formers.subList(Math.min(FORMERS, formers.size()), formers.size()).clear();
-    }
-
-    /** Notes that this cluster begins with the entries of a former one up to that index. */
-    void continues(long former, long upTo) {
-        formers.replaceAll(each -> each.cluster() == former && each.index() < upTo ? new Former(former, upTo) : each);
     }
 
     /** @param sourceMillis when the backup was taken that a person has restored; 0 for none */
@@ -201,10 +193,7 @@ public final class ClusterRecord {
         loss = lost;
         beganMicros = wallMicros;
         hasBegunEmpty = state == State.FORMING && from == null;
-        if (from != null) {
-            backup = from;
-            continues(from.cluster(), from.index());
-        }
+        backup = from == null ? backup : from;
         isWhole = state == State.FORMING && lost.isEmpty();
         // A backup may lack writes of groups, and still have all of the store.
         boolean hasStore = lost.isEmpty() || (former != null && former.isWhole && Objects.equals(from, former.backup));
@@ -332,9 +321,12 @@ public final class ClusterRecord {
         return backup != null && backup.cluster() == saved.cluster() && backup.index() > saved.index();
     }
 
-    /** Returns the last entry of its cluster that this knows as committed. */
-    long lastIndex() {
-        return backup != null && backup.cluster() == cluster ? Math.max(index, backup.index()) : index;
+    /**
+     * Returns whether a claim that lists this cluster was made on a copy. A true claim replaces the
+     * last confirmed version, and misses at most the next, which a failover can take back.
+     */
+    boolean hasOutrun(List<Former> ofClaim) {
+        return ofClaim.stream().anyMatch(each -> each.cluster() == cluster && each.renewals() < renewals - 1);
     }
 
     /** Returns the last term in which an entry up to the recorded index can have been written. */
@@ -408,8 +400,8 @@ public final class ClusterRecord {
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
         lines.add("index " + index);
-        if (confirmedIndex != 0) {
-            lines.add("confirmed " + confirmedIndex);
+        if (renewals != 0) {
+            lines.add("renewals " + renewals);
         }
         if (testedIndex != 0) {
             lines.add("tested " + testedIndex);
@@ -477,7 +469,7 @@ public final class ClusterRecord {
             case "restored" -> restore = new Restore(number(words[1]), number(words[2]));
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
-            case "confirmed" -> confirmedIndex = number(words[1]);
+            case "renewals" -> renewals = number(words[1]);
             case "tested" -> testedIndex = number(words[1]);
             case "term" -> term = number(words[1]);
             case "leader" -> leader = id(words[1]);

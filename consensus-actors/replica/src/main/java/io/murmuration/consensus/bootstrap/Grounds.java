@@ -84,6 +84,7 @@ final class Grounds {
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
+        why = why.isEmpty() ? whyMayBeCopy(seen) : why;
         if (!why.isEmpty()) {
             // Each call to a slow arbiter would begin the turn anew.
             hold &= calls.isSlow();
@@ -221,6 +222,22 @@ final class Grounds {
                 ? ""
                 : "the seeds list " + silent.get(0) + ", where no instance has answered: this node waits for it for "
                         + SILENT_NANOS / SECOND + " s, as it may belong to a cluster";
+    }
+
+    /** An instance of a replaced cluster leaves it as soon as it reads the same record. */
+    private String whyMayBeCopy(Situation seen) {
+        ClusterRecord record = calls.record();
+        List<Long> replaced = record == null ? List.of() : record.formerClusters();
+        return seen.fleet().instances().stream()
+                .filter(each -> each.member().state() == MemberState.ALIVE
+                        && !each.name().equals(seen.fleet().self())
+                        && ArbiterMark.findsRecord(each.advertisement().arbiterMark())
+                        && replaced.stream().anyMatch(each::holds))
+                .findFirst()
+                .map(each -> each.name() + " runs a cluster that the record has replaced, so this node may read a copy:"
+                        + " if its volume is away, mount it. If " + each.name()
+                        + " is cut off from the arbiter, stop it")
+                .orElse("");
     }
 
     /** The voters of the record belong to its cluster, and have had their time. */

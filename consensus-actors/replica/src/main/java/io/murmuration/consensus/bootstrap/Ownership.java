@@ -1,9 +1,7 @@
 package io.murmuration.consensus.bootstrap;
 
-import io.murmuration.consensus.bootstrap.ClusterRecord.Former;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.group.ReplicaFacts;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +14,11 @@ final class Ownership {
     private static final String MOUNTS = ": if the volume is away, mount it. If this cluster has begun on a missing"
             + " mount, stop all its instances, and start new ones with empty data directories";
 
-    static final String IDLE_STORE = "it has the record of another store" + MOUNTS;
+    private static final String REPLACE =
+            ". If the other store is an old copy that was put back, stop the most advanced"
+                    + " replica, run `raft recover --data` on its directory, and start it again";
+
+    static final String IDLE_STORE = "it has the record of another store" + MOUNTS + REPLACE;
 
     static final String SHARED = MOUNTS + ". Otherwise give deployments that share an arbiter different cluster names,"
             + " or delete the record and the backups of a store that is over";
@@ -81,8 +83,7 @@ final class Ownership {
     /**
      * A copy of the own store that has gone on without this cluster is another store too. The later
      * of the two then lists its former clusters far enough back, and the other is missing. Or the
-     * other has recorded more than the later one knows. A true claim replaces the last confirmed
-     * version of the record, so this one was made on a copy.
+     * other has gone on after the version that the later one has replaced.
      */
     private boolean isOfOtherStore(ClusterRecord record, GenerationNote note) {
         if (record.store != note.store() || record.cluster == note.cluster()) {
@@ -93,12 +94,7 @@ final class Ownership {
                 && note.formers().stream().noneMatch(each -> each.cluster() == record.cluster)) {
             return Math.abs(ahead) <= (ahead >= 0 ? record.formers : note.formers()).size();
         }
-        return hasOutrun(record, note.formers()) || (lastOwn != null && hasOutrun(lastOwn, record.formers));
-    }
-
-    private static boolean hasOutrun(ClusterRecord record, List<Former> formers) {
-        return formers.stream()
-                .anyMatch(each -> each.cluster() == record.cluster && each.index() < record.confirmedIndex);
+        return record.hasOutrun(note.formers()) || (lastOwn != null && lastOwn.hasOutrun(record.formers));
     }
 
     /** Returns what an operator has to mend if there is no record; else empty. */
@@ -204,6 +200,6 @@ final class Ownership {
                 + (calls.record() == null ? "backups" : "record") + " of another store. Nothing was deleted. If the"
                 + " cluster has begun on a missing mount, stop all its instances, and start new ones with empty data"
                 + " directories. If it has the real store, mend the mount or the setting, and start this instance"
-                + " again with its files";
+                + " again with its files" + (calls.record() == null ? "" : REPLACE);
     }
 }

@@ -267,8 +267,10 @@ final class RecordCalls {
     void swap(ClusterRecord next, long now) {
         begin(Call.SWAP, now);
         next.nonce = random.nextLong();
-        if (isConfirmed && record != null && record.cluster == next.cluster) {
-            next.confirmedIndex = record.lastIndex();
+        if (record != null && record.cluster == next.cluster) {
+            // The count does not go back with a record that was put back.
+            long own = swapped != null && swapped.cluster == next.cluster ? swapped.renewals : 0;
+            next.renewals = Math.max(own, record.renewals + (isConfirmed ? 1 : 0));
         }
         swapped = next;
         effects.swap(version, next.encode());

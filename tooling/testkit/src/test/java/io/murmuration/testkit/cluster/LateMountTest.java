@@ -403,6 +403,47 @@ class LateMountTest {
     }
 
     @Test
+    void aClaimOnACopyIsSeenAlsoIfTheStoreWasIdleSince() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            platform.start(1);
+            platform.pass(A_WHILE);
+            Path covered = copyOfFolder();
+            // Only a Raft group of the application may take writes meanwhile.
+            platform.pass(A_WHILE);
+            platform.crash(platform.running);
+            mount(covered);
+            Instance misled = platform.start(1).get(0);
+
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(misled.waiting).contains("the record of another store");
+        }
+    }
+
+    @Test
+    void aNewcomerThatReadsSuchAClaimFoundsNoClusterBesideTheRealOne() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
+            Instance first = platform.start(1).get(0);
+            Path covered = crashAfterCopy(platform, first);
+            platform.stop(platform.start(1));
+            mount(folder);
+            platform.restart(first);
+            platform.pass(A_WHILE);
+            Path other = Files.createSymbolicLink(top.resolve("other"), covered);
+
+            Instance next = platform.launch(1, elsewhere(true)).get(0);
+            platform.pass(A_WHILE.multipliedBy(3));
+            assertThat(next.waiting).contains("this node may read a copy");
+            Files.delete(other);
+            Files.createSymbolicLink(other, folder);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, next)).isEqualTo("real");
+        }
+    }
+
+    @Test
     void aClusterEntersItselfInACopyThatNamesTheClusterWhichItHasClaimed() throws IOException {
         try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 h")) {
             platform.start(1);

@@ -241,7 +241,6 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     private void unmount() {
         boolean isEmpty = random.nextBoolean();
         boolean isCopy = !isEmpty && random.nextBoolean();
-        // Only a process that has seen the record since the copy can tell it from a true claim.
         boolean isClaimed = isCopy && random.nextInt(3) == 0;
         if (!isEmpty) {
             leaveOtherStore(isCopy, isClaimed);
@@ -254,7 +253,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         int step = random.nextInt(3);
         if (step == 0) {
             old.forEach(this::stop);
-        } else if (step == 1 && plan().hasLease() && !isClaimed) {
+        } else if (step == 1 && plan().hasLease()) {
             for (Pod pod : old) {
                 start(1);
                 simulation().runUntil(nowNanos() + 2 * SECOND + random.nextLong(10 * SECOND));

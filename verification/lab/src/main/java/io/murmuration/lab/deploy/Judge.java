@@ -451,7 +451,8 @@ final class Judge {
     /** What lies under the mount point replaces no cluster. */
     void startsOver(Node node) {
         ClusterRecord record = world.arbiter.record;
-        if (node.pod.standing instanceof Standing.Initialised(long id, _) && world.troubles.lacksVolume(node.place)) {
+        if (node.pod.standing instanceof Standing.Initialised own && world.troubles.lacksVolume(node.place)) {
+            long id = own.clusterId();
             Invariant.STORE_OUTLASTS_MOUNT.require(
                     record == null || record.cluster() != id || record.isOver(id),
                     () -> node + " gives cluster " + shown(id) + " up");

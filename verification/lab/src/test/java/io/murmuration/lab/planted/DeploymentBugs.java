@@ -121,7 +121,7 @@ final class DeploymentBugs {
                     .at("bootstrap.Ownership", "return Math.abs(ahead) <=", "return ahead >= 0 && ahead <=")
                     .foundBy("MOUNT_POINT_LEFT"),
             Bug.of("arbiter", "a cluster follows a claim that was made on a copy of its record")
-                    .at("bootstrap.Ownership", "each.index() < record.confirmedIndex", "false")
+                    .at("bootstrap.ClusterRecord", "each.renewals() < renewals - 1", "false")
                     .foundBy("STORE_OUTLASTS_MOUNT"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at(
