@@ -133,7 +133,8 @@ final class Stashes {
                     all.add(stash);
                 }
             } else if (seen.add(each)) {
-                if (each instanceof Behavior<?> inner && AkkaStash.persistentIn(inner) instanceof Persistent own) {
+                Persistent own = each instanceof Behavior<?> inner ? AkkaStash.persistentIn(inner) : null;
+                if (own != null) {
                     all.add(own.stash());
                     open.add(own.handler());
                 }
