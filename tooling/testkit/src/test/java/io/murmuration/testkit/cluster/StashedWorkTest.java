@@ -181,7 +181,7 @@ class StashedWorkTest {
     }
 
     /** Has a stash of its own in a field, and stops after a write. */
-    private final class Hoarder extends EventSourcedBehavior<String, Integer, Integer> {
+    private static final class Hoarder extends EventSourcedBehavior<String, Integer, Integer> {
 
         private final StashBuffer<String> stash;
 
