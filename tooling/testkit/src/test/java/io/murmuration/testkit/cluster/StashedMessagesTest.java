@@ -685,6 +685,8 @@ class StashedMessagesTest {
         BUSY,
         DONE,
         THROW,
+        THROW_LATER,
+        LATEST,
         ON,
         OFF,
         GET
@@ -707,7 +709,10 @@ class StashedMessagesTest {
             case THROW -> throw new IllegalStateException("as the test wants");
             default -> {
                 if (isBusy) {
-                    stash.stash(message);
+                    if (message == Switch.LATEST) {
+                        stash.clear();
+                    }
+                    stash.stash(message == Switch.THROW_LATER ? Switch.THROW : message);
                 } else {
                     handled.add(message.name());
                 }
@@ -716,22 +721,51 @@ class StashedMessagesTest {
         });
     }
 
+    private void switchLamp(Switch... tells) {
+        List.of(tells).forEach(lamp()::tell);
+        pass(2);
+    }
+
     @Test
-    void aMessageThatComesAgainLeavesTheStashAndNoEqualTellDoes() {
-        List.of(Switch.BUSY, Switch.ON, Switch.GET).forEach(lamp()::tell);
-        pass(3);
+    void aConstantThatComesAgainLeavesItsStash() {
+        switchLamp(Switch.BUSY, Switch.GET);
         cluster.await(lamp().send(Switch.ON));
         cluster.await(lamp().send(Switch.OFF));
         pass(3);
-        List.of(Switch.GET, Switch.ON, Switch.THROW).forEach(lamp()::tell);
+        switchLamp(Switch.GET, Switch.THROW);
         pass(15);
         assertThat(handled).containsExactly("ON", "OFF");
 
-        lamp().tell(Switch.DONE);
+        switchLamp(Switch.DONE);
         pass(90);
 
-        assertThat(handled).containsExactly("ON", "OFF", "ON", "GET", "GET", "ON");
+        assertThat(handled).containsExactly("ON", "OFF", "GET", "GET");
         assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void anEqualTellDoesNotLeaveInItsPlace() {
+        switchLamp(Switch.BUSY);
+        cluster.await(lamp().send(Switch.ON));
+        pass(2);
+        switchLamp(Switch.THROW_LATER, Switch.OFF, Switch.ON, Switch.DONE);
+        pass(15);
+
+        switchLamp(Switch.DONE);
+
+        assertThat(handled).startsWith("ON").endsWith("OFF", "ON");
+    }
+
+    @Test
+    void aConstantThatTakesThePlaceOfAnEqualOneStaysStored() {
+        switchLamp(Switch.BUSY, Switch.LATEST);
+        cluster.await(lamp().send(Switch.LATEST));
+        pass(2);
+
+        drain(true);
+        drain(false);
+
+        assertThat(handled).containsExactly("LATEST");
     }
 
     private void drain(boolean does) {

@@ -201,6 +201,9 @@ class StashedWorkTest {
                     .forAnyState()
                     .onCommand("end"::equals, _ -> Effect().persist(1).thenStop())
                     .onCommand("by effect"::equals, _ -> Effect().stash())
+                    .onCommand(
+                            "after write"::equals,
+                            command -> Effect().persist(1).thenRun(() -> stash.stash(command)))
                     .onAnyCommand(command -> {
                         stash.stash(command);
                         return Effect().none();
@@ -213,18 +216,19 @@ class StashedWorkTest {
         }
     }
 
-    @Test
-    void bothStashesOfAPersistentActorAreSeenAlsoIfItStopsAfterAWrite() {
+    @ParameterizedTest
+    @ValueSource(strings = {"pay", "after write"})
+    void bothStashesOfAPersistentActorAreSeenAlsoIfItStopsAfterAWrite(String stored) {
         Iterator<Boolean> isFirstLife = List.of(true, false).iterator();
         behavior = entity -> isFirstLife.next() ? Behaviors.withStash(10, Hoarder::new) : ready(entity);
         tell("by effect", "in field");
-        cluster.await(ann().send("pay"));
+        cluster.await(ann().send(stored));
         cluster.time().advance(Duration.ofSeconds(3));
 
         tell("end");
         settle();
 
-        assertThat(handled).containsExactly("pay");
+        assertThat(handled).containsExactly(stored);
         assertThat(cluster.node(1).coordination().entities(type()).stats().unknown())
                 .isEqualTo(2);
     }

@@ -100,6 +100,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** How many of them the end of this life has left there. They come again. */
     private int storedInStash;
 
+    /** The stored message for which a persistent actor writes, as the behavior has got it. */
+    private @Nullable Object inWrite;
+
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
 
@@ -474,6 +477,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             if (!writes) {
                 // A supervisor has stopped the actor, restarted it, or waits to do so.
                 hasFailed |= lossOf(now) != null || AkkaStash.wouldTake(now);
+                followAfterWrite(context, hasFailed ? Behaviors.empty() : now);
                 handled(hasFailed ? NOT_WRITTEN : null, false);
             }
         }
@@ -596,17 +600,36 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         Behavior<Object> next = apply(context, message, own.trace(), target);
         CompletionStage<?> work = end.get();
         if (work != null) {
-            addConfirmation(work);
-            if (successor != null) {
-                // The change outlasts this delivery, as its reminder does in the stash.
-                waiting.succeed(own, successor);
-                successor = null;
-            }
-        } else if (stashed != null && stashed.isEmpty() && !AkkaStash.isWriting(next)) {
-            // After a write, its message may still unstash others.
+            awaitStash(waiting, own, work);
+        } else if (AkkaStash.isWriting(next)) {
+            // After the write, its message may still unstash others, or go into a stash.
+            inWrite = message;
+        } else if (stashed != null && stashed.isEmpty()) {
             stashed = null;
         }
         return next;
+    }
+
+    private void followAfterWrite(TypedActorContext<Object> context, Behavior<Object> now) {
+        Object message = inWrite;
+        EntityMessage.Stored own = stored;
+        StashedMessages waiting = stashed;
+        inWrite = null;
+        if (message != null && own != null && waiting != null) {
+            CompletionStage<?> work = waiting.followIfStashed(own, message, context.asScala(), now);
+            if (work != null) {
+                awaitStash(waiting, own, work);
+            }
+        }
+    }
+
+    private void awaitStash(StashedMessages waiting, EntityMessage.Stored own, CompletionStage<?> work) {
+        addConfirmation(work);
+        if (successor != null) {
+            // The change outlasts this delivery, as its reminder does in the stash.
+            waiting.succeed(own, successor);
+            successor = null;
+        }
     }
 
     private Behavior<Object> apply(

@@ -45,8 +45,8 @@ final class StashedMessages {
         final Object opened;
         final Stashes stashes;
 
-        /** How often the same object, as a constant, was in the stashes when the message came. */
-        final int ahead;
+        /** Whether the stashes have had the same object for another message, as with a constant. */
+        boolean hasTwin;
 
         /** The elements that are the message, or may be. */
         final Set<Object> parts = Stashes.byIdentity();
@@ -86,7 +86,7 @@ final class StashedMessages {
             this.message = message;
             this.opened = opened;
             this.stashes = stashes;
-            ahead = stashes.count(opened);
+            hasTwin = stashes.count(opened) > 0;
             parts.add(opened);
         }
 
@@ -113,10 +113,10 @@ final class StashedMessages {
             StashedMessages.fail(handled, why);
         }
 
-        /** It comes again, and later messages would pass it. What only may be a copy has to stay. */
+        /** It comes again, and later messages would pass it. What may be another has to stay. */
         void withdraw() {
-            if (parts.contains(opened)) {
-                stashes.remove(opened, ahead);
+            if (!hasTwin && parts.contains(opened) && stashes.count(opened) == 1) {
+                stashes.remove(opened);
             }
         }
 
@@ -134,6 +134,7 @@ final class StashedMessages {
             }
             if (isInHand) {
                 addCopies();
+                hasTwin |= stashes.count(opened) > 1;
             }
             isInHand = false;
         }
@@ -170,6 +171,7 @@ final class StashedMessages {
                 addCopies();
                 parts.retainAll(there);
             }
+            hasTwin |= stashes.count(opened) > 1;
             others = there;
             isInHand = false;
             wasInHand = false;
@@ -254,16 +256,20 @@ final class StashedMessages {
         all.add(waiting);
         return () -> {
             waiting.isNew = false;
-            if (waiting.ahead > 0 && waiting.stashes.count(opened) <= waiting.ahead) {
-                // The stashes have that object only for earlier messages.
-                waiting.parts.remove(opened);
-            }
             if (waiting.parts.isEmpty() && !waiting.handled.isCompletedExceptionally()) {
                 all.remove(waiting);
                 return null;
             }
             return await(waiting);
         };
+    }
+
+    /** Returns that work for one that has gone into a stash after its handler; null for another. */
+    @Nullable
+    CompletionStage<?> followIfStashed(Stored message, Object opened, ActorContext<?> actor, Behavior<?> now) {
+        return new Stashes(actor, now, List.of()).count(opened) == 0
+                ? null
+                : follow(message, opened, actor, now).get();
     }
 
     /** Returns that work for one that an earlier delivery has left in a stash; null for another. */

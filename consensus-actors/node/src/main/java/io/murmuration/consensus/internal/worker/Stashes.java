@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scala.runtime.BoxedUnit;
 
@@ -121,9 +120,9 @@ final class Stashes {
     }
 
     @SuppressWarnings("ReferenceEquality") // Only the same object counts.
-    private void search(Behavior<?> behavior, boolean isDeep) {
+    private void search(Object start, boolean isDeep) {
         Set<Object> seen = byIdentity();
-        ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
+        ArrayDeque<Object> open = new ArrayDeque<>(List.of(start));
         // Most elements of collections are data, which would use the bound up.
         ArrayDeque<Object> later = new ArrayDeque<>();
         while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && later.isEmpty())) {
@@ -136,7 +135,8 @@ final class Stashes {
                 Persistent own = each instanceof Behavior<?> inner ? AkkaStash.persistentIn(inner) : null;
                 if (own != null) {
                     all.add(own.stash());
-                    open.add(own.handler());
+                    // Few have a stash of their own, and all would pay for a deep search.
+                    search(own.handler(), false);
                 }
                 if (isDeep) {
                     referredBy(each, open::add, true);
@@ -232,27 +232,18 @@ final class Stashes {
         return count[0];
     }
 
-    /**
-     * Takes an element out of its stash. Akka has no method for that, so this fills it anew.
-     *
-     * @param ahead how often the same object comes before it
-     */
+    /** Takes an element out of its stash. Akka has no method for that, so this fills it anew. */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // It gets its own elements back.
-    void remove(Object element, int ahead) {
+    void remove(Object element) {
         for (StashBuffer<?> stash : all) {
             List<Object> kept = new ArrayList<>();
             stash.foreach(each -> {
                 kept.add(each);
                 return BoxedUnit.UNIT;
             });
-            int[] places = IntStream.range(0, kept.size())
-                    .filter(i -> kept.get(i) == element)
-                    .toArray();
-            if (places.length > ahead) {
-                kept.remove(places[ahead]);
+            if (kept.removeIf(each -> each == element)) {
                 stash.clear();
                 kept.forEach(((StashBuffer<Object>) stash)::stash);
-                return;
             }
         }
     }
