@@ -321,6 +321,13 @@ public final class ClusterRecord {
         return backup != null && backup.cluster() == saved.cluster() && backup.index() > saved.index();
     }
 
+    /** Returns whether this is an earlier version of that record. */
+    boolean isBehind(ClusterRecord other) {
+        return cluster == other.cluster
+                ? renewals < other.renewals
+                : other.formerClusters().contains(cluster);
+    }
+
     /**
      * Returns whether a claim that lists this cluster was made on a copy. A true claim replaces the
      * last confirmed version, and misses at most the next, which a failover can take back.

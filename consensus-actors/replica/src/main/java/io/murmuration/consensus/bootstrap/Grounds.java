@@ -29,6 +29,9 @@ final class Grounds {
     /** A silent instance may serve the store under another arbiter, from which it is moving. */
     private static final long SILENT_NANOS = 15 * SECOND;
 
+    /** An instance that has outlived its replacement may only pause. */
+    private static final long OUTLIVING_NANOS = 30 * SECOND;
+
     private final Arbitration.Settings settings;
     private final RecordCalls calls;
     private @Nullable String version;
@@ -50,6 +53,11 @@ final class Grounds {
     private final Map<Long, Long> excusedNanos = new LinkedHashMap<>();
 
     private long watchedNanos;
+
+    /** The last instance that has run a replaced cluster with a working arbiter, and when. */
+    private @Nullable Instance outliving;
+
+    private long outlivingNanos;
 
     /** A replica that builds the next cluster no longer answers, so this never falls. */
     private long replicasAhead;
@@ -84,7 +92,8 @@ final class Grounds {
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
-        why = why.isEmpty() ? whyMayBeCopy(seen) : why;
+        String mayBeCopy = whyMayBeCopy(seen, now);
+        why = why.isEmpty() ? mayBeCopy : why;
         if (!why.isEmpty()) {
             // Each call to a slow arbiter would begin the turn anew.
             hold &= calls.isSlow();
@@ -224,20 +233,29 @@ final class Grounds {
                         + SILENT_NANOS / SECOND + " s, as it may belong to a cluster";
     }
 
-    /** An instance of a replaced cluster leaves it as soon as it reads the same record. */
-    private String whyMayBeCopy(Situation seen) {
+    /**
+     * An instance of a replaced cluster leaves it as soon as it reads the same record. One whose
+     * arbiter is away does not count, as it may never learn that.
+     */
+    private String whyMayBeCopy(Situation seen, long now) {
         ClusterRecord record = calls.record();
         List<Long> replaced = record == null ? List.of() : record.formerClusters();
-        return seen.fleet().instances().stream()
-                .filter(each -> each.member().state() == MemberState.ALIVE
-                        && !each.name().equals(seen.fleet().self())
-                        && ArbiterMark.findsRecord(each.advertisement().arbiterMark())
-                        && replaced.stream().anyMatch(each::holds))
-                .findFirst()
-                .map(each -> each.name() + " runs a cluster that the record has replaced, so this node may read a copy:"
-                        + " if its volume is away, mount it. If " + each.name()
-                        + " is cut off from the arbiter, stop it")
-                .orElse("");
+        for (Instance each : seen.fleet().instances()) {
+            if (each.member().state() == MemberState.ALIVE
+                    && !each.name().equals(seen.fleet().self())
+                    && ArbiterMark.usesArbiter(each.advertisement().arbiterMark())
+                    && replaced.stream().anyMatch(each::holds)) {
+                outliving = each;
+                outlivingNanos = now;
+            }
+        }
+        Instance last = outliving;
+        return last == null
+                        || now - outlivingNanos >= OUTLIVING_NANOS
+                        || replaced.stream().noneMatch(last::holds)
+                ? ""
+                : last.name() + " has just run a cluster that the record has replaced, so this node may read a copy of"
+                        + " its arbiter: if its volume is away, mount it";
     }
 
     /** The voters of the record belong to its cluster, and have had their time. */

@@ -82,6 +82,9 @@ final class RecordCalls {
     private @Nullable ClusterRecord record;
     private @Nullable String version;
 
+    /** The record as last found, unless it has gone back. Renewals are counted on from it. */
+    private @Nullable ClusterRecord furthest;
+
     /** When the last call was sent that found this version. */
     private long seenNanos;
 
@@ -267,10 +270,8 @@ final class RecordCalls {
     void swap(ClusterRecord next, long now) {
         begin(Call.SWAP, now);
         next.nonce = random.nextLong();
-        if (record != null && record.cluster == next.cluster) {
-            // The count does not go back with a record that was put back.
-            long own = swapped != null && swapped.cluster == next.cluster ? swapped.renewals : 0;
-            next.renewals = Math.max(own, record.renewals + (isConfirmed ? 1 : 0));
+        if (furthest != null && furthest.cluster == next.cluster) {
+            next.renewals = furthest.renewals + (isConfirmed && furthest.equals(record) ? 1 : 0);
         }
         swapped = next;
         effects.swap(version, next.encode());
@@ -318,6 +319,7 @@ final class RecordCalls {
             isFresh = false;
         } else {
             isConfirmed = true;
+            furthest = written;
             permit.extend(written, sentNanos);
             renewed.extend(written, sentNanos);
             know(newVersion, written, true, now);
@@ -358,6 +360,7 @@ final class RecordCalls {
         isFresh = sentNanos - doubtedNanos >= 0;
         version = newVersion;
         record = found;
+        furthest = found == null || (furthest != null && found.isBehind(furthest)) ? furthest : found;
         seenNanos = sentNanos;
         answeredNanos = now;
         ClusterRecord last = forming;

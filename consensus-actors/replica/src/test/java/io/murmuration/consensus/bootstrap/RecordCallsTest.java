@@ -77,6 +77,26 @@ class RecordCallsTest {
     }
 
     @Test
+    void theCountOfRenewalsDoesNotGoBackWithTheRecord() {
+        ClusterRecord first = ClusterRecord.after(null, 0xc0, 1);
+        ClusterRecord own = ClusterRecord.after(first, CLUSTER, 1);
+        own.renewals = 22;
+        calls.read(0);
+        calls.found("v2", own, 0);
+        calls.read(0);
+        calls.found("v1", first, 0);
+
+        ClusterRecord adopted = ClusterRecord.after(first, CLUSTER, 1);
+        calls.swap(adopted, 0);
+        calls.swapped("v3", 0);
+        ClusterRecord renewed = adopted.copy();
+        calls.swap(renewed, 0);
+
+        assertThat(adopted.renewals).isEqualTo(22);
+        assertThat(renewed.renewals).isEqualTo(23);
+    }
+
+    @Test
     void aSecondRollbackIsALoopForTenMinutesAfterTheNextStart() {
         long minute = 60_000_000;
         ClusterRecord first = record();

@@ -428,13 +428,16 @@ class LateMountTest {
             Path covered = crashAfterCopy(platform, first);
             platform.stop(platform.start(1));
             mount(folder);
-            platform.restart(first);
+            Instance real = platform.restart(first);
             platform.pass(A_WHILE);
             Path other = Files.createSymbolicLink(top.resolve("other"), covered);
 
             Instance next = platform.launch(1, elsewhere(true)).get(0);
             platform.pass(A_WHILE.multipliedBy(3));
+            platform.crash(List.of(real));
+            platform.pass(A_WHILE);
             assertThat(next.waiting).contains("this node may read a copy");
+            platform.restart(real);
             Files.delete(other);
             Files.createSymbolicLink(other, folder);
             platform.pass(A_WHILE);
