@@ -14,10 +14,9 @@ final class Ownership {
     private static final String MOUNTS = ": if the volume is away, mount it. If this cluster has begun on a missing"
             + " mount, stop all its instances, and start new ones with empty data directories";
 
-    private static final String REPLACE =
-            ". If the other store is an old copy that was put back, stop the most advanced"
-                    + " replica, run `raft recover --data` on its directory, and start it again. Then start the others with"
-                    + " empty data directories";
+    private static final String REPLACE = ". If the other store is an old copy that was put back, stop the most"
+            + " advanced replica, run `raft recover --data` on its directory, and start it again. Then start the others"
+            + " with empty data directories";
 
     static final String IDLE_STORE = "it has the record of another store" + MOUNTS + REPLACE;
 
