@@ -448,7 +448,7 @@ final class Judge {
         world.broke(new Violation(Invariant.MOUNT_POINT_LEFT, "a record there names " + shown(record.cluster())));
     }
 
-    /** What lies under the mount point replaces no cluster. */
+    /** A node must not leave the current cluster while its volume is away. */
     void startsOver(Node node) {
         ClusterRecord record = world.arbiter.record;
         if (node.pod.standing instanceof Standing.Initialised own && world.troubles.lacksVolume(node.place)) {

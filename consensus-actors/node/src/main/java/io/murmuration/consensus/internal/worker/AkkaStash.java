@@ -228,7 +228,7 @@ final class AkkaStash {
     }
 
     /**
-     * What a persistent actor has of its application.
+     * The places in which a persistent actor keeps the messages that its application stashes.
      *
      * @param stash is filled by its effects
      * @param handler of its commands, which may have further stashes

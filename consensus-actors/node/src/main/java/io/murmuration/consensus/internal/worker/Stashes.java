@@ -232,7 +232,7 @@ final class Stashes {
         return count[0];
     }
 
-    /** Takes an element out of its stash. Akka has no method for that, so this fills it anew. */
+    /** Removes an element. Akka cannot remove one, so this clears its stash and adds the others. */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // It gets its own elements back.
     void remove(Object element) {
         for (StashBuffer<?> stash : all) {
