@@ -61,6 +61,8 @@ class StashSimulationTest {
         PERSISTENT,
         /** It keeps its stash after an exception, and the message that has thrown is done. */
         RESUMES_PERSISTENT,
+        /** A persistent actor puts a copy into a stash of its own, after a write. */
+        STASHES_AFTER_WRITE,
         /** A plain stash goes to a persistent actor that has yet to recover. */
         LOADS_PERSISTENT,
         /** It goes to a supervisor that waits after an exception. */
@@ -170,6 +172,10 @@ class StashSimulationTest {
             letter.way = way;
             letter.turn = turn;
             letter.name = name == null ? "r" + letter.number : name;
+            if (shape == Shape.STASHES_AFTER_WRITE) {
+                // Nothing shows to which element of such a stash a call or a failure belongs.
+                return letter;
+            }
             Work work = any(Work.values());
             boolean fits = work == Work.HANGS ? way == Way.TELL : work != Work.THROWS_ONCE || throwsLeft-- > 0;
             letter.work = fits ? work : Work.NONE;
@@ -358,11 +364,12 @@ class StashSimulationTest {
                             100,
                             stash -> Behaviors.supervise(gate(entity, stash, null))
                                     .onFailure(SupervisorStrategy.restart()));
-                case PERSISTENT -> new Persistent(entity);
+                case PERSISTENT -> new Persistent(entity, null);
+                case STASHES_AFTER_WRITE -> Behaviors.withStash(100, stash -> new Persistent(entity, stash));
                 case RESUMES_PERSISTENT ->
-                    Behaviors.<String>supervise(new Persistent(entity))
+                    Behaviors.<String>supervise(new Persistent(entity, null))
                             .onFailure(IllegalStateException.class, SupervisorStrategy.resume());
-                case LOADS_PERSISTENT -> gate(entity, new Persistent(entity));
+                case LOADS_PERSISTENT -> gate(entity, new Persistent(entity, null));
                 case LOADS_SUPERVISED -> gate(entity, supervised(gate(entity, null)));
             };
         }
@@ -417,10 +424,12 @@ class StashSimulationTest {
         private final class Persistent extends EventSourcedBehavior<String, Integer, Integer> {
 
             private final EntityContext entity;
+            private final @Nullable StashBuffer<String> own;
 
-            Persistent(EntityContext entity) {
+            Persistent(EntityContext entity, @Nullable StashBuffer<String> own) {
                 super(PersistenceId.ofUniqueId("stash-" + id));
                 this.entity = entity;
+                this.own = own;
             }
 
             @Override
@@ -439,15 +448,26 @@ class StashSimulationTest {
                         return Effect().none();
                     } else if (!isOpen && letter.turn == Turn.STASHED) {
                         note("stashes " + message);
-                        return Effect().stash();
+                        return own == null
+                                ? Effect().stash()
+                                : Effect().persist(1).thenRun(() -> own.stash("0" + letter.number));
                     }
                     isOpen |= letter.turn == Turn.OPENS;
                     var effect = (letter.number % 2 == 0
                                     ? Effect().persist(1)
                                     : Effect().none())
                             .thenRun(() -> handle(entity, letter));
-                    return letter.turn == Turn.OPENS ? effect.thenUnstashAll() : effect;
+                    return letter.turn == Turn.OPENS
+                            ? effect.thenRun(this::emptyOwn).thenUnstashAll()
+                            : effect;
                 };
+            }
+
+            private void emptyOwn() {
+                if (own != null) {
+                    own.forEach(copy -> handle(entity, letters.get(Integer.parseInt(copy))));
+                    own.clear();
+                }
             }
 
             @Override

@@ -184,6 +184,7 @@ class StashedWorkTest {
     private static final class Hoarder extends EventSourcedBehavior<String, Integer, Integer> {
 
         private final StashBuffer<String> stash;
+        private boolean isOpen;
 
         Hoarder(StashBuffer<String> stash) {
             super(PersistenceId.ofUniqueId("hoarder"));
@@ -204,6 +205,18 @@ class StashedWorkTest {
                     .onCommand(
                             "after write"::equals,
                             command -> Effect().persist(1).thenRun(() -> stash.stash(command)))
+                    .onCommand(
+                            "copied after write"::equals,
+                            command -> Effect().persist(List.of(1, 2)).thenRun(() -> stash.stash("copy of " + command)))
+                    .onCommand(
+                            "moved after write"::equals,
+                            command -> isOpen
+                                    ? Effect().persist(1).thenRun(() -> stash.stash(command))
+                                    : Effect().stash())
+                    .onCommand("open"::equals, _ -> {
+                        isOpen = true;
+                        return Effect().unstashAll();
+                    })
                     .onAnyCommand(command -> {
                         stash.stash(command);
                         return Effect().none();
@@ -217,7 +230,7 @@ class StashedWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pay", "after write"})
+    @ValueSource(strings = {"pay", "after write", "copied after write", "moved after write"})
     void bothStashesOfAPersistentActorAreSeenAlsoIfItStopsAfterAWrite(String stored) {
         Iterator<Boolean> isFirstLife = List.of(true, false).iterator();
         behavior = entity -> isFirstLife.next() ? Behaviors.withStash(10, Hoarder::new) : ready(entity);
@@ -225,7 +238,7 @@ class StashedWorkTest {
         cluster.await(ann().send(stored));
         cluster.time().advance(Duration.ofSeconds(3));
 
-        tell("end");
+        tell("open", "end");
         settle();
 
         assertThat(handled).containsExactly(stored);

@@ -100,8 +100,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** How many of them the end of this life has left there. They come again. */
     private int storedInStash;
 
-    /** The stored message for which a persistent actor writes, as the behavior has got it. */
-    private @Nullable Object inWrite;
+    /** Looks whether the stored message was stashed, once its persistent actor has written. */
+    private @Nullable Runnable afterWrite;
 
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
@@ -477,7 +477,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             if (!writes) {
                 // A supervisor has stopped the actor, restarted it, or waits to do so.
                 hasFailed |= lossOf(now) != null || AkkaStash.wouldTake(now);
-                followAfterWrite(context, hasFailed ? Behaviors.empty() : now);
+                if (afterWrite != null) {
+                    afterWrite.run();
+                    afterWrite = null;
+                }
                 handled(hasFailed ? NOT_WRITTEN : null, false);
             }
         }
@@ -598,32 +601,20 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         stashed = waiting;
         Supplier<@Nullable CompletionStage<?>> end = waiting.follow(own, message, context.asScala(), before);
         Behavior<Object> next = apply(context, message, own.trace(), target);
-        CompletionStage<?> work = end.get();
-        if (work != null) {
-            awaitStash(waiting, own, work);
-        } else if (AkkaStash.isWriting(next)) {
-            // After the write, its message may still unstash others, or go into a stash.
-            inWrite = message;
-        } else if (stashed != null && stashed.isEmpty()) {
-            stashed = null;
+        if (AkkaStash.isWriting(next)) {
+            afterWrite = () -> awaitStash(waiting, own, end.get());
+        } else {
+            awaitStash(waiting, own, end.get());
         }
         return next;
     }
 
-    private void followAfterWrite(TypedActorContext<Object> context, Behavior<Object> now) {
-        Object message = inWrite;
-        EntityMessage.Stored own = stored;
-        StashedMessages waiting = stashed;
-        inWrite = null;
-        if (message != null && own != null && waiting != null) {
-            CompletionStage<?> work = waiting.followIfStashed(own, message, context.asScala(), now);
-            if (work != null) {
-                awaitStash(waiting, own, work);
-            }
+    /** @param work confirms the message from its stash; null if it is in none */
+    private void awaitStash(StashedMessages waiting, EntityMessage.Stored own, @Nullable CompletionStage<?> work) {
+        if (work == null) {
+            stashed = stashed == null || stashed.isEmpty() ? null : stashed;
+            return;
         }
-    }
-
-    private void awaitStash(StashedMessages waiting, EntityMessage.Stored own, CompletionStage<?> work) {
         addConfirmation(work);
         if (successor != null) {
             // The change outlasts this delivery, as its reminder does in the stash.

@@ -200,6 +200,9 @@ final class StashedMessages {
     /** A persistent actor goes on with the last message that it took once that one's write ends. */
     private @Nullable Stored lastTaken;
 
+    /** That message while the actor runs what follows its write, which may stash it. */
+    private @Nullable Stored written;
+
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
         restarts = AkkaStash.restartsOf(behavior);
@@ -227,7 +230,7 @@ final class StashedMessages {
     }
 
     int countWaiting() {
-        return all.size();
+        return (int) all.stream().filter(each -> !each.parts.isEmpty()).count();
     }
 
     int countDeferred() {
@@ -262,14 +265,6 @@ final class StashedMessages {
             }
             return await(waiting);
         };
-    }
-
-    /** Returns that work for one that has gone into a stash after its handler; null for another. */
-    @Nullable
-    CompletionStage<?> followIfStashed(Stored message, Object opened, ActorContext<?> actor, Behavior<?> now) {
-        return new Stashes(actor, now, List.of()).count(opened) == 0
-                ? null
-                : follow(message, opened, actor, now).get();
     }
 
     /** Returns that work for one that an earlier delivery has left in a stash; null for another. */
@@ -317,6 +312,8 @@ final class StashedMessages {
         boolean waits = AkkaStash.wouldTake(before);
         Map<Object, List<@Nullable Object>> marks = AkkaStash.restartsOf(before);
         boolean isNext = !waits && !AkkaStash.isOfWrite(element);
+        addCopiesOfWritten();
+        written = waits && AkkaStash.isOfWrite(element) && AkkaStash.isWriting(before) ? lastTaken : null;
         if (isNext && !isUnsure) {
             // This element may fail, which must not count against those before it.
             confirmEach(each -> each.hasReturned && each.parts.isEmpty());
@@ -333,6 +330,7 @@ final class StashedMessages {
             inHand = outer;
             Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
             all.forEach(each -> each.took(now, now != before));
+            addCopiesOfWritten();
             taken.forEach(each -> each.hasReturned = true);
             // The next element may replace the supervisor, with its count.
             if (AkkaStash.hasRestarted(marks, before)) {
@@ -342,6 +340,11 @@ final class StashedMessages {
             }
             interrupted.forEach(Waiting::resume);
         };
+    }
+
+    private void addCopiesOfWritten() {
+        all.stream().filter(each -> each.message.equals(written)).forEach(Waiting::addCopies);
+        written = null;
     }
 
     /** The messages of a stash go to this behavior. */
