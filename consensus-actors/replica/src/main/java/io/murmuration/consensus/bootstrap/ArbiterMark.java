@@ -15,7 +15,7 @@ package io.murmuration.consensus.bootstrap;
  */
 public final class ArbiterMark {
 
-    /** The bit that says that the last call to the arbiter has failed. */
+    /** The bit that says that the last call to the arbiter has failed, or outlasts a lease. */
     public static final long AWAY = 0x80;
 
     /** The mark of a node whose arbiter works and has no record yet, as in a move. */
@@ -70,6 +70,11 @@ public final class ArbiterMark {
     /** Returns whether both nodes find the record of one store, in one place. */
     public static boolean haveSameRecord(long one, long other) {
         return findsRecord(one) && haveSamePlace(one, other) && agree(one, other, STORE, STORE_DETAIL);
+    }
+
+    /** Returns whether the first node finds a record of that store, or any in that place. */
+    static boolean haveSameStoreOrPlace(long one, long other) {
+        return findsRecord(one) && (haveSamePlace(one, other) || agree(one, other, STORE, STORE_DETAIL));
     }
 
     private static boolean agree(long one, long other, long hash, long detail) {

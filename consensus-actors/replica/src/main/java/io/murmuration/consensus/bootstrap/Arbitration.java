@@ -77,6 +77,7 @@ public final class Arbitration implements Permit {
     private final RecordCalls calls;
     private final Ownership ownership;
     private final Grounds grounds;
+    private final Rivals rivals;
     private final Survival survival;
     private final LeadPassing leadPassing;
     private final FileTest fileTest;
@@ -125,6 +126,7 @@ public final class Arbitration implements Permit {
         ownership = new Ownership(settings.place(), calls);
         leftIn(cluster, note);
         grounds = new Grounds(settings, calls);
+        rivals = new Rivals(calls);
         survival = new Survival(calls, effects);
         leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
         fileTest = new FileTest(calls, effects, start.nowNanos());
@@ -238,12 +240,20 @@ public final class Arbitration implements Permit {
     public long mark() {
         ClusterRecord record = calls.record();
         if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
-            long away = problem().isEmpty() || isSlow() ? 0 : ArbiterMark.AWAY;
+            long away = problem().isEmpty() || (isSlow() && !calls.hangs()) ? 0 : ArbiterMark.AWAY;
             return ArbiterMark.of(settings.place(), record.store) | away;
         } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && seen.hasRecord()) {
             return ArbiterMark.FREE;
         }
         return settings.leaseMillis() > 0 && hadRecord() ? ArbiterMark.of(settings.place()) : 0;
+    }
+
+    /** Returns whether this node shows another cluster that its own renews a record too. */
+    public boolean disputes() {
+        return phase == Phase.SERVING
+                && isCurrent()
+                && rivals.disputes()
+                && grounds.whyIntruding(seen).isEmpty();
     }
 
     private boolean hadRecord() {
@@ -672,7 +682,7 @@ public final class Arbitration implements Permit {
             startOver(IMAGE);
             return "";
         }
-        intruding = grounds.whyIntruding(seen);
+        lookForOthers(now);
         if (record != null && isCurrent()) {
             survival.look(record, seen.replicas(), store, now);
             if (renewal == null && seen.hearsLeader()) {
@@ -726,6 +736,15 @@ public final class Arbitration implements Permit {
             return false;
         }
         return now - behindNanos >= BEHIND_NANOS || renewal.isImage(record, store);
+    }
+
+    private void lookForOthers(long now) {
+        String disputed = rivals.look(seen, note, seeds, now);
+        intruding = grounds.whyIntruding(seen);
+        intruding = intruding.isEmpty() ? disputed : intruding;
+        if (rivals.needsSeeds()) {
+            lookAround(now);
+        }
     }
 
     private void lookAround(long now) {

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param stage whether it stays
  * @param arbiterMark stands for the record that it has read, see {@link ArbiterMark}; 0 = none
  * @param certainty whether it knows that no other cluster has followed its own
- * @param disputes whether its cluster has a leader, and a node of it has founded another one alone
+ * @param disputes whether its cluster runs beside another one that must not serve (B-12, A-14)
  */
 public record NodeAdvertisement(
         String endpoint,

@@ -98,6 +98,9 @@ final class RecordCalls {
     /** Whether this version is from a confirmed swap of this process. */
     private boolean isConfirmed;
 
+    /** When the last confirmed swap was sent; null before the first. */
+    private @Nullable Long writtenNanos;
+
     /** Whether the last call was a swap that was refused. */
     private boolean wasRefused;
 
@@ -158,6 +161,16 @@ final class RecordCalls {
     /** Returns whether the problem is only a call that takes long. */
     boolean isSlow() {
         return problem.equals(SLOW);
+    }
+
+    /** Returns whether a call has taken so long that another node may have claimed the store. */
+    boolean hangs() {
+        return call != Call.NONE && record != null && lookedNanos - waitingSinceNanos >= record.waitMillis * MILLI;
+    }
+
+    /** Returns whether the arbiter has confirmed a swap that was sent after that time. */
+    boolean hasWrittenSince(long nanos) {
+        return writtenNanos != null && writtenNanos - nanos > 0;
     }
 
     boolean isTesting() {
@@ -319,6 +332,7 @@ final class RecordCalls {
             isFresh = false;
         } else {
             isConfirmed = true;
+            writtenNanos = sentNanos;
             furthest = written;
             permit.extend(written, sentNanos);
             renewed.extend(written, sentNanos);

@@ -135,6 +135,10 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return core.mark();
     }
 
+    boolean disputes() {
+        return core.disputes();
+    }
+
     boolean canSave() {
         return core.hasWorked() && store != null && store.lastIndex() > 0;
     }

@@ -678,9 +678,10 @@ public final class NodeLife {
                 ? given.after(isActive ? files.crashedHolder() : 0)
                 : given.withoutReplica();
         boolean needsCertainty = lacksRecord() && given.state() == NodeAdvertisement.State.INITIALISED;
+        boolean hasRival = disputes || (generations != null && generations.disputes());
         shown = shown.at(stage == Stage.STAYING && isUnfit() ? Stage.UNFIT : stage)
                 .with(needsCertainty ? continuity.certaintyOf(given.clusterId()) : Certainty.SURE)
-                .disputing(disputes && given.state() == NodeAdvertisement.State.INITIALISED)
+                .disputing(hasRival && given.state() == NodeAdvertisement.State.INITIALISED)
                 .withArbiterMark(generations == null ? 0 : generations.mark());
         if (!shown.equals(advertised)) {
             advertised = shown;

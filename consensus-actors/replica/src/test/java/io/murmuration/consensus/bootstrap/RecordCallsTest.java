@@ -59,6 +59,22 @@ class RecordCallsTest {
     }
 
     @Test
+    void aCallHangsOnceAClaimMayHavePassedIt() {
+        calls.read(0);
+        calls.found("1", record(), 0);
+        calls.read(0);
+
+        for (int second = 1; second <= 30; second++) {
+            assertThat(calls.hangs()).isFalse();
+            calls.look(second * SECOND);
+        }
+
+        assertThat(calls.hangs()).isTrue();
+        calls.found("1", record(), 30 * SECOND);
+        assertThat(calls.hangs()).isFalse();
+    }
+
+    @Test
     void theStoredFormStays() {
         ClusterRecord next = ClusterRecord.after(ClusterRecord.after(null, 0xc0, -1), CLUSTER, 5);
         next.state = ClusterRecord.State.FORMING;

@@ -1,0 +1,115 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.State;
+import io.murmuration.consensus.recovery.Survey;
+import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.NodeId;
+import io.murmuration.membership.member.Tags;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RivalsTest {
+
+    private static final int PLACE = 99;
+    private static final long STORE = 5;
+    private static final long FORMER = 0xc0;
+    private static final long OWN = 0xc1;
+    private static final long UNKNOWN = 0xc2;
+    private static final Address THERE = new Address("127.0.0.2", 7100);
+
+    private final ArbitrationEffects nothing = (ArbitrationEffects) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ArbitrationEffects.class}, (_, _, _) -> null);
+    private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
+    private final Rivals rivals = new Rivals(calls);
+    private final ClusterRecord record = ClusterRecord.after(ClusterRecord.after(null, FORMER, STORE), OWN, 0);
+
+    private long mark = ArbiterMark.of(PLACE, STORE);
+    private MemberState state = MemberState.ALIVE;
+    private List<Address> seeds = List.of(THERE);
+    private long now;
+
+    @BeforeEach
+    void renew() {
+        now += SECOND;
+        calls.swap(record.copy(), now);
+        calls.swapped("v" + now, now);
+    }
+
+    /** Shows a member of that cluster, and returns why the own one pauses. */
+    private String see(long cluster, boolean disputes) {
+        Attributes attributes = new Attributes(1, THERE, new TreeMap<>(), Tags.none(), 1, 1);
+        NodeAdvertisement said = new NodeAdvertisement("b:1", cluster, 2, true, 1, State.INITIALISED, 1)
+                .withArbiterMark(mark)
+                .disputing(disputes);
+        Fleet fleet =
+                new Fleet("a", List.of(new Fleet.Instance(new Member(new NodeId("b", 1), 0, state, attributes), said)));
+        now += SECOND;
+        return rivals.look(
+                new Situation(OWN, List.of(), fleet, new Survey(List.of())),
+                GenerationNote.of(GenerationNote.Kind.RECORDED, PLACE, record),
+                seeds,
+                now);
+    }
+
+    @Test
+    void aSwapThatWasSentBeforeTheSuccessorShowedDisputesNothing() {
+        calls.swap(record.copy(), now);
+        see(UNKNOWN, false);
+        calls.swapped("late", now);
+
+        assertThat(rivals.disputes()).isFalse();
+        renew();
+        assertThat(rivals.disputes()).isTrue();
+    }
+
+    @Test
+    void theLastMarkOfAReplacedNodeThatHangsStopsNothing() {
+        see(FORMER, false);
+        renew();
+
+        assertThat(see(FORMER, false)).isEmpty();
+        assertThat(rivals.disputes()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, true", "1, 0, true", "0, 1, true", "1, 1, false"})
+    void aDisputeCountsFromTheSameStoreOrPlace(int otherPlace, int otherStore, boolean counts) {
+        mark = ArbiterMark.of(PLACE + otherPlace, STORE + otherStore);
+
+        assertThat(see(FORMER, true).contains("b runs cluster c0")).isEqualTo(counts);
+        renew();
+        assertThat(rivals.disputes()).isEqualTo(counts);
+    }
+
+    @Test
+    void aTrialThatTheSeedsDoNotListIsOnlyDisputed() {
+        seeds = List.of();
+
+        assertThat(see(UNKNOWN, true)).isEmpty();
+        renew();
+        assertThat(rivals.disputes()).isTrue();
+        assertThat(rivals.needsSeeds()).isTrue();
+    }
+
+    @Test
+    void thePauseOutlastsTheListingAndEndsWithTheRival() {
+        see(UNKNOWN, true);
+        seeds = List.of();
+
+        assertThat(see(UNKNOWN, true)).isNotEmpty();
+        state = MemberState.SUSPECT;
+        assertThat(see(UNKNOWN, true)).isEmpty();
+    }
+}
