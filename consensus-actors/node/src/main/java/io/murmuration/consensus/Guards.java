@@ -2,7 +2,6 @@ package io.murmuration.consensus;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
 import io.murmuration.consensus.internal.worker.UnstashGuard;
 
@@ -29,9 +28,10 @@ public final class Guards {
     /**
      * Does what {@link StashBuffer#unstashAll} does, but begins no message after the session may
      * have expired. The actor then stops, and the messages that are left are logged as dropped.
+     * The messages are handled once you return the result. A persistent actor cannot return it, and
+     * so begins with them in this call.
      */
     public static <T> Behavior<T> unstashAll(StashBuffer<T> stash, Behavior<T> behavior) {
-        return Behaviors.setup(
-                context -> UnstashGuard.unstashAll(stash, behavior, leadership(context), context.getSelf()));
+        return UnstashGuard.unstashAll(stash, behavior, Guards::leadership);
     }
 }

@@ -70,8 +70,8 @@ class StopSignalTest {
 
     private static final Map<String, List<PersistentRepr>> ROWS = new ConcurrentHashMap<>();
 
-    private static final int FAILS = -1;
-    private static final int IS_REJECTED = -2;
+    static final int FAILS = -1;
+    static final int IS_REJECTED = -2;
 
     /** All nodes share it, like a database that answers after 100 ms. */
     public static final class Journal extends AsyncWriteJournal {

@@ -289,6 +289,10 @@ final class AkkaStash {
                 && FAILED_WRITE.matcher(message.getClass().getName()).find();
     }
 
+    static boolean isRejectedWrite(Object message) {
+        return isOwn(message) && message.getClass().getName().endsWith("$WriteMessageRejected");
+    }
+
     private static String state(Behavior<?> behavior) {
         return innermost(behavior).getClass().getName();
     }

@@ -69,7 +69,7 @@ final class DurableActor<M> extends ExtensibleBehavior<Object>
     @SuppressWarnings("unchecked") // only the region sends deliveries
     public Behavior<Object> receive(TypedActorContext<Object> context, Object message) {
         run.busy().enter();
-        run.begin(run);
+        Origin before = run.begin(run);
         try {
             if (message instanceof Answer answer) {
                 answer.take().run();
@@ -79,7 +79,7 @@ final class DurableActor<M> extends ExtensibleBehavior<Object>
                 mustStop = true;
             }
         } finally {
-            run.end();
+            run.end(before);
         }
         return mustStop && !life.isBusy() ? Behaviors.stopped() : Behaviors.same();
     }

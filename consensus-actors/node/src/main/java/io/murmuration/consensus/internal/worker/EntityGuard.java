@@ -52,6 +52,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private static final Loss NOT_WRITTEN = Loss.unknown(
             Reason.MACHINE, "the write of its persistent actor has failed; the cause is in the log of its node");
 
+    private static final Loss REJECTED =
+            Loss.unknown(Reason.MACHINE, "the journal has rejected its write; the cause is in the log of its node");
+
     private static final Loss RESTARTED =
             Loss.unknown(Reason.MACHINE, "it has thrown, and its supervisor has restarted it; see the log of its node");
 
@@ -337,13 +340,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     @Override
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
         run.busy().enter();
-        run.begin(this);
+        Origin before = run.begin(this);
         try {
             return isValid() ? target.start(context) : expired();
         } catch (Throwable e) {
             return failed(context, e);
         } finally {
-            run.end();
+            run.end(before);
         }
     }
 
@@ -355,7 +358,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private Behavior<Object> guard(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         run.busy().enter();
-        run.begin(this);
+        Origin before = run.begin(this);
         Thread outer = enter();
         try {
             if (!isValid()) {
@@ -381,7 +384,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             return failed(context, e);
         } finally {
             thread = outer;
-            run.end();
+            run.end(before);
         }
     }
 
@@ -472,19 +475,25 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         Behavior<Object> next = pass(context, own, target);
         if (writes) {
             Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
-            boolean hasFailed = AkkaStash.isFailedWrite(own);
-            writes = !hasFailed && AkkaStash.isWriting(now);
+            writes = !AkkaStash.isFailedWrite(own) && AkkaStash.isWriting(now);
             if (!writes) {
-                // A supervisor has stopped the actor, restarted it, or waits to do so.
-                hasFailed |= lossOf(now) != null || AkkaStash.wouldTake(now);
                 if (afterWrite != null) {
                     afterWrite.run();
                     afterWrite = null;
                 }
-                handled(hasFailed ? NOT_WRITTEN : null, false);
+                handled(lossOfWrite(own, now), false);
             }
         }
         return next;
+    }
+
+    /** A failed write says nothing about the message. A rejection does, and so does an exception. */
+    private static @Nullable Loss lossOfWrite(Object end, Behavior<?> now) {
+        if (AkkaStash.isFailedWrite(end)) {
+            return AkkaStash.isRejectedWrite(end) ? REJECTED : NOT_WRITTEN;
+        }
+        // A supervisor has restarted the actor, waits to do so, or has stopped it.
+        return AkkaStash.wouldTake(now) ? RESTARTED : lossOf(now);
     }
 
     private Behavior<Object> pass(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
@@ -657,7 +666,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private Behavior<Object> guard(TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         run.busy().enter(signal);
-        run.begin(this);
+        Origin before = run.begin(this);
         Thread outer = enter();
         try {
             if (LeadershipInterceptor.beginsWork(signal) && !isValid()) {
@@ -686,7 +695,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             return failed(context, e);
         } finally {
             thread = outer;
-            run.end();
+            run.end(before);
         }
     }
 

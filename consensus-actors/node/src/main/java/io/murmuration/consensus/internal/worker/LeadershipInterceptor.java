@@ -126,7 +126,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
      * {@link InterruptedException} on to the thread of its dispatcher.
      */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
-        run.begin(run);
+        Origin before = run.begin(run);
         ActorRef<?> outer = GUARDED.get();
         GUARDED.set(context.asJava().getSelf());
         try {
@@ -156,7 +156,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
             return Behaviors.stopped();
         } finally {
             GUARDED.set(outer);
-            run.end();
+            run.end(before);
         }
     }
 }

@@ -159,9 +159,16 @@ final class SlotRun implements Origin {
         return null;
     }
 
-    /** This thread begins to run code of the application, and has entered {@link #busy}. */
-    void begin(Origin origin) {
+    /**
+     * This thread begins to run code of the application, and has entered {@link #busy}.
+     *
+     * @return what it ran before, as an unstashing to {@code same} enters its actor again
+     */
+    @Nullable
+    Origin begin(Origin origin) {
+        Origin before = CURRENT.get();
         CURRENT.set(origin);
+        return before;
     }
 
     BusyThreads busy() {
@@ -169,8 +176,8 @@ final class SlotRun implements Origin {
     }
 
     /** The application's code on this thread has returned. */
-    void end() {
-        CURRENT.set(null);
+    void end(@Nullable Origin before) {
+        CURRENT.set(before);
         busy().leave();
     }
 }

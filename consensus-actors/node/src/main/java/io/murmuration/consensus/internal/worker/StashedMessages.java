@@ -54,6 +54,9 @@ final class StashedMessages {
         /** The objects that are certainly no copies of it. */
         Set<Object> others = Stashes.byIdentity();
 
+        /** The elements when the behavior last went on with it. One more of a constant is a copy. */
+        Map<Object, Integer> counts = Map.of();
+
         /** Completes with the work that confirms it. */
         final CompletableFuture<CompletionStage<?>> handled = new CompletableFuture<>();
 
@@ -93,7 +96,7 @@ final class StashedMessages {
         /** @param waits whether the element only goes into a stash within Akka */
         void takes(Object next, boolean waits) {
             if (isInHand) {
-                addCopies();
+                addOwnCopies();
                 // It has left its stash already.
                 addIfCopy(next);
             }
@@ -124,7 +127,12 @@ final class StashedMessages {
             isInHand = true;
             wasInHand = true;
             hasReturned = false;
-            others.addAll(stashes.elements());
+            noteOthers();
+        }
+
+        void noteOthers() {
+            counts = stashes.counts();
+            others.addAll(counts.keySet());
         }
 
         void took(Behavior<?> now, boolean isAnother) {
@@ -133,7 +141,7 @@ final class StashedMessages {
                 stashes.follow(now);
             }
             if (isInHand) {
-                addCopies();
+                addOwnCopies();
                 hasTwin |= stashes.count(opened) > 1;
             }
             isInHand = false;
@@ -141,6 +149,15 @@ final class StashedMessages {
 
         void addCopies() {
             stashes.elements().forEach(this::addIfCopy);
+        }
+
+        /** Since {@link #noteOthers}, the behavior has handled nothing else. */
+        void addOwnCopies() {
+            stashes.counts().forEach((element, count) -> {
+                if (!others.contains(element) || count > counts.getOrDefault(element, 0)) {
+                    parts.add(element);
+                }
+            });
         }
 
         private void addIfCopy(Object element) {
@@ -197,11 +214,14 @@ final class StashedMessages {
     /** Whether an exception has hidden what the behavior handles, until the actor returns. */
     private boolean isUnsure;
 
-    /** A persistent actor goes on with the last message that it took once that one's write ends. */
-    private @Nullable Stored lastTaken;
+    /**
+     * A persistent actor goes on with the last message that it took once that one's write ends.
+     * Equal constants are all taken at once.
+     */
+    private List<Waiting> lastTaken = List.of();
 
-    /** That message while the actor runs what follows its write, which may stash it. */
-    private @Nullable Stored written;
+    /** Those while the actor runs what follows their write, which may stash them. */
+    private List<Waiting> written = List.of();
 
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
@@ -313,7 +333,8 @@ final class StashedMessages {
         Map<Object, List<@Nullable Object>> marks = AkkaStash.restartsOf(before);
         boolean isNext = !waits && !AkkaStash.isOfWrite(element);
         addCopiesOfWritten();
-        written = waits && AkkaStash.isOfWrite(element) && AkkaStash.isWriting(before) ? lastTaken : null;
+        written = waits && AkkaStash.isOfWrite(element) && AkkaStash.isWriting(before) ? lastTaken : List.of();
+        written.forEach(Waiting::noteOthers);
         if (isNext && !isUnsure) {
             // This element may fail, which must not count against those before it.
             confirmEach(each -> each.hasReturned && each.parts.isEmpty());
@@ -322,15 +343,18 @@ final class StashedMessages {
         all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
         List<Waiting> taken = all.stream().filter(each -> each.isInHand).toList();
         Stored outer = inHand;
-        if (isNext) {
-            lastTaken = taken.isEmpty() ? null : taken.getFirst().message;
-        }
-        inHand = lastTaken;
+        List<Waiting> takenBefore = lastTaken;
+        lastTaken = isNext ? taken : lastTaken;
+        inHand = lastTaken.isEmpty() ? null : lastTaken.getFirst().message;
         return next -> {
             inHand = outer;
             Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
             all.forEach(each -> each.took(now, now != before));
             addCopiesOfWritten();
+            if (isNext && AkkaStash.isPersistent(now) && !AkkaStash.isWriting(now)) {
+                // The command that has unstashed this one may still write.
+                lastTaken = takenBefore;
+            }
             taken.forEach(each -> each.hasReturned = true);
             // The next element may replace the supervisor, with its count.
             if (AkkaStash.hasRestarted(marks, before)) {
@@ -343,8 +367,8 @@ final class StashedMessages {
     }
 
     private void addCopiesOfWritten() {
-        all.stream().filter(each -> each.message.equals(written)).forEach(Waiting::addCopies);
-        written = null;
+        written.forEach(Waiting::addOwnCopies);
+        written = List.of();
     }
 
     /** The messages of a stash go to this behavior. */

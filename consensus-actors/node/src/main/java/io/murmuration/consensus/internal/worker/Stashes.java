@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -40,6 +41,9 @@ final class Stashes {
 
     /** The search reads this many elements of a collection. Stashes among them do not count. */
     private static final int MAX_ELEMENTS = 200;
+
+    /** Few persistent actors have a stash of their own, and all pay for the search. */
+    private static final int MAX_OBJECTS_OF_PERSISTENT = 100;
 
     private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
     private static final String TYPED = Behavior.class.getPackageName();
@@ -110,38 +114,44 @@ final class Stashes {
      */
     static int countNear(ActorContext<?> actor, Behavior<?> behavior) {
         Stashes near = new Stashes(actor, Behaviors.empty(), List.of());
-        near.search(behavior, false);
+        near.search(behavior, false, 0);
         return near.all.stream().mapToInt(StashBuffer::size).sum();
     }
 
     /** Adds those of a later behavior. */
     void follow(Behavior<?> behavior) {
-        search(behavior, true);
+        search(behavior, true, MAX_OBJECTS);
     }
 
+    static @Nullable ActorContext<?> ownerOf(Object stash) {
+        return stash instanceof StashBufferImpl ? (ActorContext<?>) AkkaStash.read(OWNER, stash) : null;
+    }
+
+    /** @param far how many objects it reads beyond those that are near */
     @SuppressWarnings("ReferenceEquality") // Only the same object counts.
-    private void search(Object start, boolean isDeep) {
+    private void search(Object start, boolean isDeep, int far) {
         Set<Object> seen = byIdentity();
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(start));
         // Most elements of collections are data, which would use the bound up.
         ArrayDeque<Object> later = new ArrayDeque<>();
-        while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && later.isEmpty())) {
+        int left = far;
+        while (seen.size() < MAX_OBJECTS && (!open.isEmpty() || (!later.isEmpty() && left > 0))) {
+            left -= open.isEmpty() && !seen.contains(later.element()) ? 1 : 0;
             Object each = open.isEmpty() ? later.remove() : open.remove();
             if (each instanceof StashBufferImpl<?> stash) {
-                if (AkkaStash.read(OWNER, stash) == actor) {
+                if (ownerOf(stash) == actor) {
                     all.add(stash);
                 }
             } else if (seen.add(each)) {
                 Persistent own = each instanceof Behavior<?> inner ? AkkaStash.persistentIn(inner) : null;
                 if (own != null) {
                     all.add(own.stash());
-                    // Few have a stash of their own, and all would pay for a deep search.
-                    search(own.handler(), false);
+                    search(own.handler(), false, Math.min(far, MAX_OBJECTS_OF_PERSISTENT));
                 }
                 if (isDeep) {
                     referredBy(each, open::add, true);
                 } else {
-                    nearTo(each, open);
+                    nearTo(each, open, later);
                 }
                 if (isDeep && (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each))) {
                     elementsOf(each, open, later);
@@ -150,17 +160,13 @@ final class Stashes {
         }
     }
 
-    private static void nearTo(Object owner, ArrayDeque<Object> open) {
+    private static void nearTo(Object owner, ArrayDeque<Object> open, ArrayDeque<Object> later) {
         boolean isOfAkka = buildsBehaviors(owner.getClass());
         boolean isPartOfBehavior =
                 isOfAkka || owner instanceof Behavior || owner.getClass().isHidden();
         referredBy(
                 owner,
-                next -> {
-                    if (isPartOfBehavior || next instanceof StashBufferImpl) {
-                        open.add(next);
-                    }
-                },
+                next -> (isPartOfBehavior || next instanceof StashBufferImpl ? open : later).add(next),
                 isOfAkka);
     }
 
@@ -246,6 +252,13 @@ final class Stashes {
                 kept.forEach(((StashBuffer<Object>) stash)::stash);
             }
         }
+    }
+
+    /** Returns how often each element waits. */
+    Map<Object, Integer> counts() {
+        Map<Object, Integer> counts = new IdentityHashMap<>();
+        forEach(each -> counts.merge(each, 1, Integer::sum));
+        return counts;
     }
 
     /** Returns the elements of all stashes, by their identity. */

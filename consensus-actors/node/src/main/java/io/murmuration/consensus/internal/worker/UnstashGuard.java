@@ -18,6 +18,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,8 +89,15 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     }
 
     public static <M> Behavior<M> unstashAll(
-            StashBuffer<M> stash, Behavior<M> behavior, Leadership leadership, ActorRef<?> actor) {
-        return unstashAll(stash, behavior, new UnstashGuard(leadership, stash, false), actor);
+            StashBuffer<M> stash,
+            Behavior<M> behavior,
+            Function<akka.actor.typed.javadsl.ActorContext<?>, Leadership> leadership) {
+        Function<akka.actor.typed.javadsl.ActorContext<?>, Behavior<M>> unstash = actor ->
+                unstashAll(stash, behavior, new UnstashGuard(leadership.apply(actor), stash, false), actor.getSelf());
+        ActorContext<?> owner = Stashes.ownerOf(stash);
+        return owner != null && AkkaStash.isPersistent(owner.currentBehavior())
+                ? unstash.apply(owner.asJava())
+                : Behaviors.setup(unstash::apply);
     }
 
     private static <M> Behavior<M> unstashAll(

@@ -1,0 +1,271 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.StashBuffer;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.Effect;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import akka.persistence.typed.javadsl.SignalHandler;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Guards;
+import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.membership.WireMessage;
+import io.murmuration.membership.member.Tags;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What becomes of a stored message around the write of a persistent actor with its own stash. */
+@Tag("cluster")
+@MurmurationTest(nodes = 1, config = """
+        akka.persistence.journal.plugin = rows
+        akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+        akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+        rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
+        rows.plugin-dispatcher = akka.actor.default-dispatcher
+        """)
+class AfterWriteTest {
+
+    enum Order implements WireMessage {
+        WRITE,
+        THROW_AFTER_WRITE,
+        REJECTED_WRITE,
+        FAILED_WRITE,
+        /** Puts {@link #NOTE} into the stash. */
+        HOARD,
+        HOARD_AFTER_WRITE,
+        NOTE,
+        UNSTASH_AND_STASH_AFTER_WRITE,
+        UNSTASH_AND_CONFIRM,
+        UNSTASH_AFTER_WRITE,
+        /** Waits for {@link #OPEN}, and then writes and stashes a new object. */
+        COPY_WHEN_OPEN,
+        REMIND,
+        OPEN,
+        SIGNAL_IN_WRITE
+    }
+
+    private record Outbox(StashBuffer<Object> stash) {}
+
+    private record Parts(Optional<Outbox> outbox) {}
+
+    private final List<Object> got = new ArrayList<>();
+    private final List<WorkerEvent> events = new ArrayList<>();
+    private UnaryOperator<Behavior<Object>> supervised = behavior -> behavior;
+    private Cluster cluster;
+    private EntityRef<Order> ann;
+
+    private final class Clerk extends EventSourcedBehavior<Object, Integer, Integer> {
+
+        private final EntityContext entity;
+        private final ActorContext<Object> context;
+        private final Parts parts;
+        private boolean isOpen;
+
+        Clerk(EntityContext entity, ActorContext<Object> context, StashBuffer<Object> stash) {
+            super(PersistenceId.ofUniqueId("clerk"));
+            this.entity = entity;
+            this.context = context;
+            parts = new Parts(Optional.of(new Outbox(stash)));
+        }
+
+        private StashBuffer<Object> stash() {
+            return parts.outbox().orElseThrow().stash();
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return Integer::sum;
+        }
+
+        @Override
+        public SignalHandler<Integer> signalHandler() {
+            return newSignalHandlerBuilder()
+                    .onSignal(Terminated.class, (_, _) -> stash().stash(Order.NOTE))
+                    .build();
+        }
+
+        @Override
+        public CommandHandler<Object, Integer, Integer> commandHandler() {
+            return (_, order) -> {
+                got.add(order);
+                return handle((Order) order);
+            };
+        }
+
+        private Effect<Integer, Integer> handle(Order order) {
+            return switch (order) {
+                case NOTE -> Effect().none();
+                case WRITE -> Effect().persist(1);
+                case FAILED_WRITE -> Effect().persist(StopSignalTest.FAILS);
+                case REJECTED_WRITE -> Effect().persist(StopSignalTest.IS_REJECTED);
+                case THROW_AFTER_WRITE ->
+                    Effect().persist(1).thenRun(() -> {
+                        throw new IllegalStateException("as the test wants");
+                    });
+                case HOARD -> Effect().none().thenRun(() -> stash().stash(Order.NOTE));
+                case HOARD_AFTER_WRITE -> Effect().persist(1).thenRun(() -> stash().stash(Order.NOTE));
+                case UNSTASH_AND_STASH_AFTER_WRITE -> {
+                    stash().unstashAll(Behaviors.same());
+                    yield Effect().persist(1).thenRun(() -> stash().stash(order));
+                }
+                case UNSTASH_AND_CONFIRM -> {
+                    stash().unstashAll(Behaviors.same());
+                    entity.confirmAfter(CompletableFuture.completedStage(true));
+                    yield Effect().none();
+                }
+                case UNSTASH_AFTER_WRITE ->
+                    Effect().persist(1).thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()));
+                case COPY_WHEN_OPEN ->
+                    isOpen
+                            ? Effect().persist(1).thenRun(() -> stash().stash(new Object()))
+                            : Effect().stash();
+                case REMIND -> Effect().none().thenRun(() -> entity.remind("r", Duration.ZERO, Order.COPY_WHEN_OPEN));
+                case OPEN -> Effect().none().thenRun(() -> isOpen = true).thenUnstashAll();
+                case SIGNAL_IN_WRITE -> {
+                    ActorRef<Object> child = context.spawnAnonymous(Behaviors.empty());
+                    context.watch(child);
+                    context.stop(child);
+                    yield Effect().persist(1);
+                }
+            };
+        }
+    }
+
+    private Behavior<Order> behavior(EntityContext entity) {
+        return supervised
+                .apply(Behaviors.setup(context -> Behaviors.withStash(10, stash -> new Clerk(entity, context, stash))))
+                .narrow();
+    }
+
+    @BeforeEach
+    void start(Cluster started) {
+        cluster = started;
+        ann = cluster.node(1)
+                .coordination()
+                .entities(EntityType.of("clerk", Order.class, 1, this::behavior).withListener(events::add))
+                .entity("ann");
+    }
+
+    private void pass(int seconds) {
+        cluster.time().advance(Duration.ofSeconds(seconds));
+    }
+
+    private void tell(Order order) {
+        ann.tell(order);
+        pass(1);
+    }
+
+    private void send(Order order) {
+        cluster.await(ann.send(order));
+        pass(1);
+    }
+
+    /** Moves the slot away and back, and returns what comes again. */
+    private List<Object> move() {
+        got.clear();
+        for (Tags tags : List.of(Tags.none().with("drained", "true"), Tags.none())) {
+            cluster.await(cluster.node(1).membership().updateTags(tags));
+            pass(15);
+        }
+        return got;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "THROW_AFTER_WRITE, restart",
+        "THROW_AFTER_WRITE, backoff",
+        "THROW_AFTER_WRITE, stop",
+        "REJECTED_WRITE, restart",
+        "REJECTED_WRITE, none"
+    })
+    void aMessageThatAlwaysFailsAtTheEndOfItsWriteIsSetAside(Order order, String supervisor) {
+        SupervisorStrategy strategy = switch (supervisor) {
+            case "restart" -> SupervisorStrategy.restart();
+            case "backoff" -> SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+            default -> SupervisorStrategy.stop();
+        };
+        supervised = inner ->
+                supervisor.equals("none") ? inner : Behaviors.supervise(inner).onFailure(strategy);
+
+        send(order);
+        send(Order.WRITE);
+        pass(120);
+
+        assertThat(got).containsExactly(order, order, order, order, order, Order.WRITE);
+        assertThat(events).filteredOn(WorkerEvent.SetAside.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void anOutageOfTheJournalSetsNothingAside() {
+        send(Order.FAILED_WRITE);
+        pass(300);
+
+        assertThat(got).hasSizeGreaterThan(5);
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNSTASH_AND_STASH_AFTER_WRITE", "HOARD", "HOARD_AFTER_WRITE"})
+    void aMessageStaysStoredBesideAConstantThatWasStashedBefore(Order order) {
+        tell(Order.HOARD);
+        send(order);
+
+        assertThat(move()).containsExactly(order);
+    }
+
+    @Test
+    void twoEqualConstantsBothStayStoredInTheirCopies() {
+        send(Order.COPY_WHEN_OPEN);
+        tell(Order.REMIND);
+        pass(10);
+        tell(Order.OPEN);
+
+        assertThat(move()).containsExactly(Order.COPY_WHEN_OPEN, Order.COPY_WHEN_OPEN);
+    }
+
+    @Test
+    void whatASignalStashesDuringAWriteIsNoCopy() {
+        send(Order.SIGNAL_IN_WRITE);
+        send(Order.WRITE);
+
+        assertThat(got).containsExactly(Order.SIGNAL_IN_WRITE, Order.WRITE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNSTASH_AND_CONFIRM", "UNSTASH_AFTER_WRITE"})
+    void aHandlerEmptiesItsStashAndGoesOn(Order order) {
+        tell(Order.HOARD);
+        send(order);
+        pass(30);
+
+        assertThat(got).containsExactly(Order.HOARD, order, Order.NOTE);
+        assertThat(move()).isEmpty();
+    }
+}
