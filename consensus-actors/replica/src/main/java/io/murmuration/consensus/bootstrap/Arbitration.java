@@ -126,7 +126,7 @@ public final class Arbitration implements Permit {
         ownership = new Ownership(settings.place(), calls);
         leftIn(cluster, note);
         grounds = new Grounds(settings, calls);
-        rivals = new Rivals(calls);
+        rivals = new Rivals(settings.place(), calls);
         survival = new Survival(calls, effects);
         leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
         fileTest = new FileTest(calls, effects, start.nowNanos());
@@ -164,10 +164,9 @@ public final class Arbitration implements Permit {
         return calls.record();
     }
 
-    /** Returns whether the record says that a cluster never serves again. */
-    public boolean isOver(long cluster) {
-        ClusterRecord record = calls.record();
-        return record != null && record.isOver(cluster);
+    /** Returns whether this node may join a cluster among these members. */
+    public boolean mayJoin(long cluster, Fleet fleet) {
+        return rivals.mayJoin(cluster, fleet, seeds);
     }
 
     /** Returns whether this node leaves the founding to the way of older ones, which it sees. */
@@ -250,10 +249,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether this node shows another cluster that its own renews a record too. */
     public boolean disputes() {
-        return phase == Phase.SERVING
-                && isCurrent()
-                && rivals.disputes()
-                && grounds.whyIntruding(seen).isEmpty();
+        return phase == Phase.SERVING && rivals.disputed() != 0;
     }
 
     private boolean hadRecord() {
@@ -367,6 +363,7 @@ public final class Arbitration implements Permit {
     /** The seeds list these addresses now; none if this node has no seeds. */
     public void listed(List<Address> addresses, long now) {
         seeds = List.copyOf(addresses);
+        rivals.listed(seen.fleet(), addresses);
         proceed(now);
     }
 
@@ -739,7 +736,7 @@ public final class Arbitration implements Permit {
     }
 
     private void lookForOthers(long now) {
-        String disputed = rivals.look(seen, note, seeds, now);
+        String disputed = rivals.look(seen, note, now);
         intruding = grounds.whyIntruding(seen);
         intruding = intruding.isEmpty() ? disputed : intruding;
         if (rivals.needsSeeds()) {
@@ -778,10 +775,12 @@ public final class Arbitration implements Permit {
         }
         // A swap finds out as much as a read, so it takes the place of one.
         long interval = Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
-        boolean isUrgent = own.isUrgent(record, store) || unrecorded != null;
+        boolean hasNewRival = rivals.disputed() != 0 && rivals.disputed() != record.rival;
+        boolean isUrgent = own.isUrgent(record, store) || unrecorded != null || hasNewRival;
         if (isUrgent || own.isDue(interval - interval / 8, now)) {
             ClusterRecord next = own.next(record, store, seen.fleet(), unrecorded, now);
             next.aliveMicros = effects.wallMicros();
+            next.rival = rivals.disputed() == 0 ? next.rival : rivals.disputed();
             calls.swap(next, now);
         }
     }
@@ -820,29 +819,20 @@ public final class Arbitration implements Permit {
     private String seek(long now) {
         String why = grounds.whyNot(seen, seeds, ownership.isFollowed, now);
         why = why.isEmpty() ? effects.whyNotClaim(seen.store()) : why;
+        why = why.isEmpty() && phase == Phase.FOUNDING ? rivals.whyNotFound(seen.fleet(), seeds) : why;
         ClusterRecord record = calls.record();
-        boolean joins = phase == Phase.FOUNDING && seesCluster(record);
         boolean mayBuild = now - buildNanos >= 0 && calls.mayCall(now) && calls.hasAnsweredWithin(2 * SECOND, now);
-        if (why.isEmpty() && !joins && mayBuild && hasTested) {
+        if (why.isEmpty() && mayBuild && hasTested) {
             ReplicaFacts own = seen.store();
             build(own != null && record != null && record.isContinuedBy(own, seen.cluster()), false);
             return "this node founds a cluster";
         }
         testIfDue(now);
-        return !why.isEmpty() ? why : joins ? "this node joins a cluster" : whyNotBuilt();
+        return why.isEmpty() ? whyNotBuilt() : why;
     }
 
     private String whyNotBuilt() {
         return notBuilt.isEmpty() ? "this node prepares to found a cluster" : "no cluster is founded: " + notBuilt;
-    }
-
-    private boolean seesCluster(@Nullable ClusterRecord record) {
-        return seen.fleet().instances().stream()
-                .map(each -> each.advertisement().clusterId())
-                .anyMatch(other -> other != 0
-                        && (record == null || !record.isOver(other))
-                        && seen.fleet().hasReplicaOf(other)
-                        && !seen.fleet().hasEnded(other));
     }
 
     /** An arbiter that takes no writes makes a living leader look dead. */

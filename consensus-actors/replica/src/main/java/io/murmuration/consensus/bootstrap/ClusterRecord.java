@@ -107,6 +107,9 @@ public final class ClusterRecord {
     /** How many earlier swaps of this cluster their writers knew as confirmed. */
     long renewals;
 
+    /** The last cluster that has run beside this one, on another record; 0 for none. */
+    long rival;
+
     /** That leader has written a test file after it had applied this index; 0 for none. */
     long testedIndex;
 
@@ -410,6 +413,9 @@ public final class ClusterRecord {
         if (renewals != 0) {
             lines.add("renewals " + renewals);
         }
+        if (rival != 0) {
+            lines.add("rival " + Long.toHexString(rival));
+        }
         if (testedIndex != 0) {
             lines.add("tested " + testedIndex);
         }
@@ -477,6 +483,7 @@ public final class ClusterRecord {
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
             case "renewals" -> renewals = number(words[1]);
+            case "rival" -> rival = id(words[1]);
             case "tested" -> testedIndex = number(words[1]);
             case "term" -> term = number(words[1]);
             case "leader" -> leader = id(words[1]);

@@ -7,13 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a cluster that renews another record of this store, or another one in the same place
- * (A-14). Nothing shows which of the two has the real arbiter, so each disputes the other.
+ * Deals with clusters that use another record than this node (A-14). Nothing shows which of two has
+ * the real arbiter, so each disputes the other, and a newcomer sides with the record that it reads.
  *
  * <p>A node obeys only a dispute. A mark alone proves nothing, as a node that hangs keeps its last.
  */
 final class Rivals {
 
+    private static final String REMEDY = " on another record than this node, so one of the two uses a copy of the"
+            + " arbiter or an empty mount point: mount the volume where it is away, or stop the instances that lack it";
+
+    private final int place;
     private final RecordCalls calls;
 
     /** The cluster that this node's record does not explain, and since when; 0 for none. */
@@ -21,66 +25,136 @@ final class Rivals {
 
     private long suspectedNanos;
 
-    /** The cluster that disputes this node's, and that the seeds have listed; 0 for none. */
+    /** The cluster that disputes this node's, and that the seeds have listed since; 0 for none. */
     private long obeyed;
 
     private List<Instance> disputing = List.of();
 
-    Rivals(RecordCalls calls) {
+    /** @param place a hash of where the arbiter is */
+    Rivals(int place, RecordCalls calls) {
+        this.place = place;
         this.calls = calls;
     }
 
     /** Returns why the cluster of this node must not serve; else empty. */
-    String look(Situation seen, @Nullable GenerationNote note, @Nullable List<Address> seeds, long now) {
-        List<Instance> others = note == null ? List.of() : othersOf(seen, note);
+    String look(Situation seen, @Nullable GenerationNote note, long now) {
+        List<Instance> others = note == null ? List.of() : othersOf(seen, note.store());
         disputing =
                 others.stream().filter(each -> each.advertisement().disputes()).toList();
         ClusterRecord record = calls.record();
         List<Long> unexplained = others.stream()
-                .filter(each -> disputing.contains(each) || (record != null && !record.isOver(clusterOf(each))))
+                .filter(each -> disputing.contains(each) || record == null || !record.isOver(clusterOf(each)))
                 .map(Rivals::clusterOf)
                 .toList();
         if (!unexplained.contains(suspected)) {
             suspected = unexplained.isEmpty() ? 0 : unexplained.getFirst();
             suspectedNanos = now;
         }
-        // A trial with a wrong seed stops nothing. The seeds may leave out a cluster that pauses.
-        List<Instance> listed = seen.fleet().listed(seeds == null ? List.of() : seeds);
-        Instance rival = disputing.stream()
-                .filter(each -> clusterOf(each) == obeyed
-                        || listed.stream().anyMatch(member -> clusterOf(member) == clusterOf(each)))
-                .findFirst()
-                .orElse(null);
-        obeyed = rival == null ? 0 : clusterOf(rival);
-        return rival == null
-                ? ""
-                : "the store pauses, as " + rival.name() + " runs cluster " + Long.toHexString(obeyed)
-                        + " on another record than this node, so one of the two uses a copy of the arbiter or an empty"
-                        + " mount point: mount the volume where it is away, or stop the instances of that cluster";
+        for (Instance each : disputing) {
+            if (clusterOf(each) == obeyed) {
+                return "the store pauses, as " + runs(each) + REMEDY;
+            }
+        }
+        obeyed = 0;
+        return "";
     }
 
-    private static List<Instance> othersOf(Situation seen, GenerationNote note) {
-        long own = ArbiterMark.of(note.place(), note.store());
+    /** A rival stays one while its arbiter is away, in which its marks show no record. */
+    private List<Instance> othersOf(Situation seen, long store) {
         // A single survivor only suspects the others, however long they are gone.
         return seen.fleet().instances().stream()
                 .filter(each -> !each.isFor(seen.cluster())
+                        && each.holds(clusterOf(each))
                         && each.member().state() == MemberState.ALIVE
-                        && !each.name().equals(seen.fleet().self())
-                        && ArbiterMark.haveSameStoreOrPlace(each.advertisement().arbiterMark(), own))
+                        && !each.name().equals(seen.fleet().self()))
+                .filter(each -> isRelated(each, store) || clusterOf(each) == suspected || clusterOf(each) == obeyed)
                 .toList();
     }
 
-    private static long clusterOf(Instance member) {
-        return member.advertisement().clusterId();
-    }
-
-    /** Returns whether this node has renewed its record after another cluster had found its own. */
-    boolean disputes() {
-        return suspected != 0 && calls.hasWrittenSince(suspectedNanos);
+    private boolean isRelated(Instance member, long store) {
+        return ArbiterMark.haveSameStoreOrPlace(member.advertisement().arbiterMark(), ArbiterMark.of(place, store));
     }
 
     /** Returns whether a member disputes this cluster, and the seeds have yet to list its own. */
     boolean needsSeeds() {
         return obeyed == 0 && !disputing.isEmpty();
+    }
+
+    /**
+     * A trial with a wrong seed stops nothing, also at an address that the seeds once had. A later
+     * list may leave out a cluster that pauses.
+     */
+    void listed(Fleet fleet, List<Address> seeds) {
+        for (Instance each : disputing) {
+            obeyed = obeyed == 0 && isListed(clusterOf(each), fleet, seeds) ? clusterOf(each) : obeyed;
+        }
+    }
+
+    private static boolean isListed(long cluster, Fleet fleet, List<Address> seeds) {
+        return fleet.listed(seeds).stream().anyMatch(each -> clusterOf(each) == cluster);
+    }
+
+    /** Returns a cluster that had found its record before this node has renewed its own; else 0. */
+    long disputed() {
+        return calls.hasWrittenSince(suspectedNanos) ? suspected : 0;
+    }
+
+    /**
+     * Returns whether a node without a cluster may join this one. It may well be that node's own
+     * arbiter that is wrong, or about to be replaced, so it joins any in its own deployment that has
+     * not run beside the cluster of its record.
+     */
+    boolean mayJoin(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
+        ClusterRecord record = calls.record();
+        if (record == null) {
+            return calls.isKnown() || !calls.problem().isEmpty();
+        } else if (record.isOver(cluster) || record.cluster == cluster) {
+            return !record.isOver(cluster);
+        } else if (record.rival == cluster || (!record.isOver(record.cluster) && isRunning(record.cluster, fleet))) {
+            return false;
+        }
+        return mayBeOwn(cluster, fleet, seeds) || !findsRecord(cluster, fleet);
+    }
+
+    /** Returns why a node without a cluster founds none beside those that it sees; else empty. */
+    String whyNotFound(Fleet fleet, @Nullable List<Address> seeds) {
+        ClusterRecord record = calls.record();
+        String why = "";
+        for (Instance each : fleet.instances()) {
+            long cluster = clusterOf(each);
+            if (cluster == 0 || !isRunning(cluster, fleet) || (record != null && record.isOver(cluster))) {
+                continue;
+            } else if (record == null || mayJoin(cluster, fleet, seeds)) {
+                return "this node joins a cluster";
+            }
+            boolean mayBeReal = record.rival != cluster && isRelated(each, record.store);
+            if (each.member().isLive() && (mayBeReal || mayBeOwn(cluster, fleet, seeds))) {
+                why = "this node waits, as " + runs(each) + REMEDY;
+            }
+        }
+        return why;
+    }
+
+    private static boolean mayBeOwn(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
+        return seeds != null && (seeds.isEmpty() || isListed(cluster, fleet, seeds));
+    }
+
+    private static boolean findsRecord(long cluster, Fleet fleet) {
+        return fleet.instances().stream()
+                .anyMatch(each -> clusterOf(each) == cluster
+                        && each.member().isLive()
+                        && ArbiterMark.findsRecord(each.advertisement().arbiterMark()));
+    }
+
+    private static boolean isRunning(long cluster, Fleet fleet) {
+        return fleet.hasReplicaOf(cluster) && !fleet.hasEnded(cluster);
+    }
+
+    private static String runs(Instance member) {
+        return member.name() + " runs cluster " + Long.toHexString(clusterOf(member));
+    }
+
+    private static long clusterOf(Instance member) {
+        return member.advertisement().clusterId();
     }
 }

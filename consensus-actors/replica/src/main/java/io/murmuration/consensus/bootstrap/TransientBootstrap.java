@@ -82,7 +82,7 @@ public final class TransientBootstrap implements Bootstrap {
     private String problem = "";
     private String refusal = "";
     private String waiting = "";
-    private LongPredicate isOver = cluster -> false;
+    private LongPredicate mayJoin = _ -> true;
     private boolean mayFound = true;
 
     /**
@@ -134,8 +134,8 @@ public final class TransientBootstrap implements Bootstrap {
      *
      * @param founds whether this class founds the cluster; otherwise it only joins one
      */
-    public void arbitrated(LongPredicate over, boolean founds) {
-        isOver = over;
+    public void arbitrated(LongPredicate joins, boolean founds) {
+        mayJoin = joins;
         mayFound = founds;
     }
 
@@ -204,7 +204,7 @@ public final class TransientBootstrap implements Bootstrap {
 
     private SortedSet<Long> clusters() {
         SortedSet<Long> clusters = view.clusters();
-        clusters.removeIf(cluster -> fleet.hasEnded(cluster) || isOver.test(cluster));
+        clusters.removeIf(cluster -> fleet.hasEnded(cluster) || !mayJoin.test(cluster));
         return clusters;
     }
 

@@ -7,6 +7,7 @@ import io.murmuration.consensus.bootstrap.ArbitrationEffects;
 import io.murmuration.consensus.bootstrap.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Situation;
 import io.murmuration.consensus.exchange.Request;
@@ -118,8 +119,8 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return !isUnfit;
     }
 
-    boolean isOver(long cluster) {
-        return core.isOver(cluster);
+    boolean mayJoin(long cluster, Fleet fleet) {
+        return isUnfit || core.mayJoin(cluster, fleet);
     }
 
     /** Returns whether a cluster is founded as without an arbiter. */

@@ -116,7 +116,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
     void view(List<DiscoveredNode> discovered, Fleet fleet, @Nullable Generations generations) {
         if (bootstrap instanceof TransientBootstrap own) {
             if (generations != null) {
-                own.arbitrated(generations::isOver, generations.leavesFounding());
+                own.arbitrated(cluster -> generations.mayJoin(cluster, fleet), generations.leavesFounding());
             }
             own.members(fleet);
         }

@@ -32,7 +32,7 @@ class RivalsTest {
     private final ArbitrationEffects nothing = (ArbitrationEffects) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {ArbitrationEffects.class}, (_, _, _) -> null);
     private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
-    private final Rivals rivals = new Rivals(calls);
+    private final Rivals rivals = new Rivals(PLACE, calls);
     private final ClusterRecord record = ClusterRecord.after(ClusterRecord.after(null, FORMER, STORE), OWN, 0);
 
     private long mark = ArbiterMark.of(PLACE, STORE);
@@ -47,20 +47,26 @@ class RivalsTest {
         calls.swapped("v" + now, now);
     }
 
-    /** Shows a member of that cluster, and returns why the own one pauses. */
-    private String see(long cluster, boolean disputes) {
+    private Fleet.Instance member(long cluster, boolean disputes) {
         Attributes attributes = new Attributes(1, THERE, new TreeMap<>(), Tags.none(), 1, 1);
         NodeAdvertisement said = new NodeAdvertisement("b:1", cluster, 2, true, 1, State.INITIALISED, 1)
+                .as(NodeAdvertisement.Kind.TRANSIENT)
                 .withArbiterMark(mark)
                 .disputing(disputes);
-        Fleet fleet =
-                new Fleet("a", List.of(new Fleet.Instance(new Member(new NodeId("b", 1), 0, state, attributes), said)));
+        return new Fleet.Instance(new Member(new NodeId("b", 1), 0, state, attributes), said);
+    }
+
+    /** Shows a member of that cluster, and returns why the own one pauses. */
+    private String see(long cluster, boolean disputes) {
+        Fleet fleet = new Fleet("a", List.of(member(cluster, disputes)));
+        Situation seen = new Situation(OWN, List.of(), fleet, new Survey(List.of()));
+        GenerationNote note = GenerationNote.of(GenerationNote.Kind.RECORDED, PLACE, record);
         now += SECOND;
-        return rivals.look(
-                new Situation(OWN, List.of(), fleet, new Survey(List.of())),
-                GenerationNote.of(GenerationNote.Kind.RECORDED, PLACE, record),
-                seeds,
-                now);
+        rivals.look(seen, note, now);
+        if (rivals.needsSeeds()) {
+            rivals.listed(fleet, seeds);
+        }
+        return rivals.look(seen, note, now);
     }
 
     @Test
@@ -69,9 +75,9 @@ class RivalsTest {
         see(UNKNOWN, false);
         calls.swapped("late", now);
 
-        assertThat(rivals.disputes()).isFalse();
+        assertThat(rivals.disputed()).isZero();
         renew();
-        assertThat(rivals.disputes()).isTrue();
+        assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
     }
 
     @Test
@@ -80,7 +86,7 @@ class RivalsTest {
         renew();
 
         assertThat(see(FORMER, false)).isEmpty();
-        assertThat(rivals.disputes()).isFalse();
+        assertThat(rivals.disputed()).isZero();
     }
 
     @ParameterizedTest
@@ -90,16 +96,17 @@ class RivalsTest {
 
         assertThat(see(FORMER, true).contains("b runs cluster c0")).isEqualTo(counts);
         renew();
-        assertThat(rivals.disputes()).isEqualTo(counts);
+        assertThat(rivals.disputed()).isEqualTo(counts ? FORMER : 0);
     }
 
     @Test
-    void aTrialThatTheSeedsDoNotListIsOnlyDisputed() {
+    void aTrialThatTheSeedsNoLongerListIsOnlyDisputed() {
+        rivals.listed(new Fleet("a", List.of(member(UNKNOWN, true))), seeds);
         seeds = List.of();
 
         assertThat(see(UNKNOWN, true)).isEmpty();
         renew();
-        assertThat(rivals.disputes()).isTrue();
+        assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
         assertThat(rivals.needsSeeds()).isTrue();
     }
 
@@ -111,5 +118,50 @@ class RivalsTest {
         assertThat(see(UNKNOWN, true)).isNotEmpty();
         state = MemberState.SUSPECT;
         assertThat(see(UNKNOWN, true)).isEmpty();
+    }
+
+    @Test
+    void aDisputeOutlastsAnOutageOfEitherArbiter() {
+        see(UNKNOWN, true);
+        renew();
+
+        mark = 0;
+        calls.read(now);
+        calls.found(null, null, now);
+
+        assertThat(see(UNKNOWN, true)).isNotEmpty();
+        assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, false, this node joins",
+        "true, true, true, this node waits",
+        "false, true, false, this node waits",
+        "false, true, true, ''",
+        "false, false, false, ''"
+    })
+    void aNewcomerJoinsAnotherClusterOnlyIfThatIsListedAndNoRival(
+            boolean isListed, boolean isRelated, boolean isRival, String does) {
+        record.state = ClusterRecord.State.CLOSED;
+        record.rival = isRival ? UNKNOWN : 0;
+        renew();
+        mark = isRelated ? mark : ArbiterMark.of(PLACE + 1, STORE + 1);
+        seeds = isListed ? seeds : List.of(new Address("127.0.0.1", 7100));
+        Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
+
+        assertThat(rivals.mayJoin(UNKNOWN, fleet, seeds)).isEqualTo(does.endsWith("joins"));
+        assertThat(rivals.whyNotFound(fleet, seeds).split(",| a cluster", 2)[0]).isEqualTo(does);
+    }
+
+    @Test
+    void aNewcomerThatSeesTwoClustersJoinsThatOfItsRecord() {
+        Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false), member(OWN, false)));
+
+        assertThat(rivals.mayJoin(OWN, fleet, seeds)).isTrue();
+        assertThat(rivals.mayJoin(UNKNOWN, fleet, seeds)).isFalse();
+        assertThat(new Rivals(PLACE, new RecordCalls(nothing, new SplittableRandom(1), 0)).mayJoin(OWN, fleet, seeds))
+                .as("before the first read")
+                .isFalse();
     }
 }

@@ -77,11 +77,14 @@ class CopySimulationTest {
             List<Instance> misled = isHidden ? startHidden() : platform.launch(1 + random.nextInt(2), misleading());
             platform.pass(isHidden ? MEETING : Duration.ZERO);
 
-            for (int round = 0; round < 12; round++) {
+            for (int round = 0; round < (isHidden ? 3 : 18); round++) {
                 judgeRound(any(misled), isHidden);
             }
 
-            switch (remedy) {
+            boolean isIdle = isHidden && disturb(misled);
+
+            // An idle record does not stop a cluster that finds it, as either may be the real one.
+            switch (isIdle ? Remedy.STOP : remedy) {
                 case MOUNT -> mount("volume");
                 case STOP -> platform.stop(misled);
                 case CRASH -> platform.crash(misled);
@@ -127,6 +130,8 @@ class CopySimulationTest {
             }
         }
         real = copy == Copy.OF_ENDED ? platform.start(size) : real;
+        platform.await(real.getFirst().coordination.kv().put("since the copy", "real"));
+        acknowledged.add("since the copy");
         platform.pass(Duration.ofSeconds(20 + random.nextInt(40)));
         if (copy == Copy.CLAIMED) {
             platform.cutFromNext(real, 1);
@@ -171,6 +176,41 @@ class CopySimulationTest {
         } else {
             assertThat(misled.waiting).as("%s: the reason", story).containsAnyOf("copy", "mount");
         }
+    }
+
+    /** Takes the volume from the real side, or replaces it. Returns whether its cluster has ended. */
+    private boolean disturb(List<Instance> misled) throws IOException {
+        switch (random.nextInt(4)) {
+            case 0 -> {
+                story += ", outage";
+                Files.move(top.resolve("volume"), top.resolve("away"));
+                Files.createDirectory(top.resolve("volume"));
+                platform.pass(MEETING);
+                judgeRound(any(misled), true);
+                Files.move(top.resolve("volume"), top.resolve("covered"));
+                Files.move(top.resolve("away"), top.resolve("volume"));
+                platform.pass(Duration.ofSeconds(10));
+            }
+            case 1 -> {
+                story += ", surge";
+                List<Instance> old = real;
+                real = platform.launch(1, "");
+                platform.pass(MEETING);
+                platform.stop(old);
+                platform.pass(MEETING);
+                judgeRound(any(misled), true);
+            }
+            case 2 -> {
+                story += ", recreate";
+                platform.stop(real);
+                real = platform.launch(1, "");
+                platform.pass(MEETING);
+                assertThat(real.getFirst().waiting).as(story).contains("mount the volume");
+                return true;
+            }
+            default -> {}
+        }
+        return false;
     }
 
     private static boolean hasSucceeded(CompletableFuture<?> call) {
