@@ -100,9 +100,8 @@ final class Rivals {
     }
 
     /**
-     * Returns whether a node without a cluster may join this one. It may well be that node's own
-     * arbiter that is wrong, or about to be replaced, so it joins any in its own deployment that has
-     * not run beside the cluster of its record.
+     * Returns whether a node without a cluster may join this one. Its own arbiter may be the wrong
+     * one, so it joins any cluster of its deployment that has not run beside that of its record.
      */
     boolean mayJoin(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         ClusterRecord record = calls.record();

@@ -178,7 +178,7 @@ class CopySimulationTest {
         }
     }
 
-    /** Takes the volume from the real side, or replaces it. Returns whether its cluster has ended. */
+    /** Unmounts or replaces the real instances. Returns whether their cluster has ended. */
     private boolean disturb(List<Instance> misled) throws IOException {
         switch (random.nextInt(4)) {
             case 0 -> {

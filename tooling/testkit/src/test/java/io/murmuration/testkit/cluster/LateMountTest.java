@@ -9,6 +9,7 @@ import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,14 @@ class LateMountTest {
     private static List<Path> backupsIn(Path place) throws IOException {
         try (Stream<Path> all = Files.list(place)) {
             return all.filter(file -> file.toString().endsWith(".backup")).toList();
+        }
+    }
+
+    private static boolean hasBackup(Path place) {
+        try {
+            return !backupsIn(place).isEmpty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -241,6 +250,28 @@ class LateMountTest {
             platform.stop(platform.running);
 
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void soDoesAVoterThatStopsWithoutAMajority() throws IOException {
+        try (Platform platform = platform(true, "expect = 3\nbackup.every = 1 h")) {
+            List<Instance> voters = platform.start(3);
+            platform.pass(A_WHILE);
+            put(platform, "real");
+            platform.pass(Duration.ofSeconds(1));
+            Path covered = Files.createDirectory(top.resolve("covered"));
+            mount(covered);
+            platform.crash(voters.subList(1, 3));
+            platform.pass(Duration.ofSeconds(6));
+
+            var _ = voters.getFirst().process.leave();
+            platform.await("its backup lies under the mount point", () -> hasBackup(covered));
+            platform.pass(Duration.ofSeconds(1));
+            mount(folder);
+            platform.stop(platform.running);
+
+            assertThat(read(platform, platform.start(3).getFirst())).isEqualTo("real");
         }
     }
 

@@ -46,7 +46,7 @@ final class ArbiterLink implements ArbiterCalls {
     private final TransientBackups onVolume;
     private final TransientBackups onMountPoint;
     private final AstrayBackup astrayScheduled = new AstrayBackup();
-    private final AstrayBackup astrayFinal = new AstrayBackup();
+    private final AstrayBackup astrayLast = new AstrayBackup();
     private long recorded;
     private long firstFinalNanos = Long.MAX_VALUE;
     private String whyNoBackup = "";
@@ -266,7 +266,7 @@ final class ArbiterLink implements ArbiterCalls {
     void backUp(Replica leader) {
         if (whyNoBackup.isEmpty()) {
             Backup backup = backupOf(leader.cluster, leader.core.freeze(), false);
-            save(() -> astrayScheduled.saveScheduled(backups(), () -> write(backup, false)), false, stored -> {
+            save(() -> astrayScheduled.saveScheduled(backups(), () -> write(backup, false)), stored -> {
                 if (stored != null) {
                     node.life.saved(stored);
                 } else {
@@ -283,17 +283,16 @@ final class ArbiterLink implements ArbiterCalls {
     }
 
     void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
-        AstrayBackup.Writer writer = () -> write(backup, isFinal);
         firstFinalNanos = isFinal ? Math.min(firstFinalNanos, world.nowNanos()) : firstFinalNanos;
-        save(isFinal ? () -> astrayFinal.saveFinal(backups(), writer) : writer, isFinal, then);
+        save(() -> astrayLast.saveLast(backups(), () -> write(backup, isFinal)), then);
     }
 
-    private void save(AstrayBackup.Writer writer, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
+    private void save(AstrayBackup.Writer writer, Consumer<@Nullable StoredBackup> then) {
         call(
                 () -> {
                     try {
                         Written written = writer.write();
-                        return () -> then.accept(new Kept(written, isFinal && written.isAstray()));
+                        return () -> then.accept(new Kept(written, written.isAstray()));
                     } catch (IOException e) {
                         if (!lacksVolume()) {
                             throw e;

@@ -295,7 +295,7 @@ final class Hosted implements LocalReplicas {
             }
             endsCluster = isFinal;
             arbiter.save(backup.fromStart(), isFinal, stored -> {
-                if (stored != null && !isFinal) {
+                if (stored != null && !isFinal && !stored.isAstray()) {
                     node.world.judge.leftLog(cluster, end);
                 }
                 then.accept(stored);

@@ -17,8 +17,8 @@ public final class AstrayBackup {
 
     private volatile @Nullable Written astray;
 
-    /** Stores a final backup. One that is astray is not written again until the record is back. */
-    public Written saveFinal(TransientBackups backups, Writer writer) throws IOException {
+    /** Stores a node's last backup. One that is astray is written again when the record is back. */
+    public Written saveLast(TransientBackups backups, Writer writer) throws IOException {
         Written known = astray;
         Written written = known == null || backups.hasRecord() ? writer.write() : known;
         astray = written.isAstray() ? written : null;

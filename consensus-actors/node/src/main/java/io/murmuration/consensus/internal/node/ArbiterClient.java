@@ -52,7 +52,7 @@ final class ArbiterClient implements ArbiterCalls {
     private final LongSupplier wallMicros;
     private final AtomicLong looks = new AtomicLong();
     private final AtomicLong progress = new AtomicLong();
-    private final AstrayBackup astrayFinal = new AstrayBackup();
+    private final AstrayBackup astrayLast = new AstrayBackup();
 
     /** Whether the arbiter has passed its test. One call runs at a time. */
     private volatile boolean isTested;
@@ -354,7 +354,7 @@ final class ArbiterClient implements ArbiterCalls {
         } else if (triesOfLast == 2) {
             LOG.warn(
                     "the stop waits for the arbiter to take its backup: reason={}",
-                    astrayFinal.exists()
+                    astrayLast.exists()
                             ? "its record is missing"
                             : unsaved == null ? "it is silent" : unsaved.reason());
         }
@@ -369,9 +369,8 @@ final class ArbiterClient implements ArbiterCalls {
     }
 
     private Kept saveLast(Backup last, boolean isFinal, long before, LongConsumer progress) throws IOException {
-        AstrayBackup.Writer writer = () -> storage.save(last, isFinal, before, progress);
-        Written written = isFinal ? astrayFinal.saveFinal(backups, writer) : writer.write();
-        return new Kept(written, last.revision(), isFinal && written.isAstray());
+        Written written = astrayLast.saveLast(backups, () -> storage.save(last, isFinal, before, progress));
+        return new Kept(written, last.revision(), written.isAstray());
     }
 
     /** A mounted folder may upload a whole file without progress. A second try only slows that. */

@@ -487,7 +487,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return next;
     }
 
-    /** A failed write says nothing about the message. A rejection does, and so does an exception. */
+    /** A failed write says nothing about the message. A rejection or an exception does. */
     private static @Nullable Loss lossOfWrite(Object end, Behavior<?> now) {
         if (AkkaStash.isFailedWrite(end)) {
             return AkkaStash.isRejectedWrite(end) ? REJECTED : NOT_WRITTEN;

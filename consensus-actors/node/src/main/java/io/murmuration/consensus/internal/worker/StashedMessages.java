@@ -54,7 +54,7 @@ final class StashedMessages {
         /** The objects that are certainly no copies of it. */
         Set<Object> others = Stashes.byIdentity();
 
-        /** The elements when the behavior last went on with it. One more of a constant is a copy. */
+        /** The elements when the behavior last took it up. One more of a constant is a copy. */
         Map<Object, Integer> counts = Map.of();
 
         /** Completes with the work that confirms it. */
