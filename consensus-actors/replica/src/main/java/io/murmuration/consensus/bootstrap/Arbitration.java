@@ -819,7 +819,8 @@ public final class Arbitration implements Permit {
     private String seek(long now) {
         String why = grounds.whyNot(seen, seeds, ownership.isFollowed, now);
         why = why.isEmpty() ? effects.whyNotClaim(seen.store()) : why;
-        why = why.isEmpty() && phase == Phase.FOUNDING ? rivals.whyNotFound(seen.fleet(), seeds) : why;
+        String beside = phase == Phase.FOUNDING ? rivals.whyNotFound(seen.fleet(), seeds, now) : "";
+        why = why.isEmpty() ? beside : why;
         ClusterRecord record = calls.record();
         boolean mayBuild = now - buildNanos >= 0 && calls.mayCall(now) && calls.hasAnsweredWithin(2 * SECOND, now);
         if (why.isEmpty() && mayBuild && hasTested) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rivals {
 
-    private static final String REMEDY = " on another record than this node, so one of the two uses a copy of the"
-            + " arbiter or an empty mount point: mount the volume where it is away, or stop the instances that lack it";
+    /** A single survivor only suspects the others, however long they are gone. */
+    private static final long SUSPECTED_NANOS = 30 * RecordCalls.SECOND;
 
     private final int place;
     private final RecordCalls calls;
@@ -25,10 +25,16 @@ final class Rivals {
 
     private long suspectedNanos;
 
+    /** That cluster, once this one has renewed its record since; else 0. */
+    private long disputed;
+
     /** The cluster that disputes this node's, and that the seeds have listed since; 0 for none. */
     private long obeyed;
 
     private List<Instance> disputing = List.of();
+
+    /** When a member of a cluster that this node may not join was last alive; null for never. */
+    private @Nullable Long aliveNanos;
 
     /** @param place a hash of where the arbiter is */
     Rivals(int place, RecordCalls calls) {
@@ -49,10 +55,16 @@ final class Rivals {
         if (!unexplained.contains(suspected)) {
             suspected = unexplained.isEmpty() ? 0 : unexplained.getFirst();
             suspectedNanos = now;
+            disputed = 0;
+        }
+        if (calls.hasWrittenSince(suspectedNanos) || (record != null && record.rival == suspected)) {
+            disputed = suspected;
         }
         for (Instance each : disputing) {
             if (clusterOf(each) == obeyed) {
-                return "the store pauses, as " + runs(each) + REMEDY;
+                return "the store pauses, as " + runs(each) + " on another record than this node, so one of the two"
+                        + " uses a copy of the arbiter or an empty mount point: mount the volume where it is away, or"
+                        + " stop the instances that lack it";
             }
         }
         obeyed = 0;
@@ -61,18 +73,17 @@ final class Rivals {
 
     /** A rival stays one while its arbiter is away, in which its marks show no record. */
     private List<Instance> othersOf(Situation seen, long store) {
-        // A single survivor only suspects the others, however long they are gone.
+        long own = ArbiterMark.of(place, store);
         return seen.fleet().instances().stream()
                 .filter(each -> !each.isFor(seen.cluster())
                         && each.holds(clusterOf(each))
                         && each.member().state() == MemberState.ALIVE
                         && !each.name().equals(seen.fleet().self()))
-                .filter(each -> isRelated(each, store) || clusterOf(each) == suspected || clusterOf(each) == obeyed)
+                .filter(each ->
+                        ArbiterMark.haveSameStoreOrPlace(each.advertisement().arbiterMark(), own)
+                                || clusterOf(each) == suspected
+                                || clusterOf(each) == obeyed)
                 .toList();
-    }
-
-    private boolean isRelated(Instance member, long store) {
-        return ArbiterMark.haveSameStoreOrPlace(member.advertisement().arbiterMark(), ArbiterMark.of(place, store));
     }
 
     /** Returns whether a member disputes this cluster, and the seeds have yet to list its own. */
@@ -94,9 +105,9 @@ final class Rivals {
         return fleet.listed(seeds).stream().anyMatch(each -> clusterOf(each) == cluster);
     }
 
-    /** Returns a cluster that had found its record before this node has renewed its own; else 0. */
+    /** Returns a cluster that had found its record before this one has renewed its own; else 0. */
     long disputed() {
-        return calls.hasWrittenSince(suspectedNanos) ? suspected : 0;
+        return disputed;
     }
 
     /**
@@ -106,17 +117,20 @@ final class Rivals {
     boolean mayJoin(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         ClusterRecord record = calls.record();
         if (record == null) {
-            return calls.isKnown() || !calls.problem().isEmpty();
+            return calls.isKnown() || (!calls.problem().isEmpty() && mayBeOwn(cluster, fleet, seeds));
         } else if (record.isOver(cluster) || record.cluster == cluster) {
             return !record.isOver(cluster);
-        } else if (record.rival == cluster || (!record.isOver(record.cluster) && isRunning(record.cluster, fleet))) {
-            return false;
         }
-        return mayBeOwn(cluster, fleet, seeds) || !findsRecord(cluster, fleet);
+        return record.rival != cluster
+                && (record.isOver(record.cluster) || !isRunning(record.cluster, fleet))
+                && mayBeOwn(cluster, fleet, seeds);
     }
 
-    /** Returns why a node without a cluster founds none beside those that it sees; else empty. */
-    String whyNotFound(Fleet fleet, @Nullable List<Address> seeds) {
+    /**
+     * Returns why a node without a cluster founds none beside those that it sees; else empty. One
+     * that its seeds do not list may be a trial, but also the real cluster.
+     */
+    String whyNotFound(Fleet fleet, @Nullable List<Address> seeds, long now) {
         ClusterRecord record = calls.record();
         String why = "";
         for (Instance each : fleet.instances()) {
@@ -125,24 +139,18 @@ final class Rivals {
                 continue;
             } else if (record == null || mayJoin(cluster, fleet, seeds)) {
                 return "this node joins a cluster";
-            }
-            boolean mayBeReal = record.rival != cluster && isRelated(each, record.store);
-            if (each.member().isLive() && (mayBeReal || mayBeOwn(cluster, fleet, seeds))) {
-                why = "this node waits, as " + runs(each) + REMEDY;
+            } else if (each.member().isLive() && (record.rival != cluster || mayBeOwn(cluster, fleet, seeds))) {
+                aliveNanos = each.member().state() == MemberState.ALIVE ? Long.valueOf(now) : aliveNanos;
+                why = "this node waits, as " + runs(each) + ", which its record does not name. If that is a trial, or"
+                        + " has begun without its volume, stop its instances. Otherwise mount the volume of this node,"
+                        + " or list those instances in its seeds";
             }
         }
-        return why;
+        return aliveNanos != null && now - aliveNanos < SUSPECTED_NANOS ? why : "";
     }
 
     private static boolean mayBeOwn(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         return seeds != null && (seeds.isEmpty() || isListed(cluster, fleet, seeds));
-    }
-
-    private static boolean findsRecord(long cluster, Fleet fleet) {
-        return fleet.instances().stream()
-                .anyMatch(each -> clusterOf(each) == cluster
-                        && each.member().isLive()
-                        && ArbiterMark.findsRecord(each.advertisement().arbiterMark()));
     }
 
     private static boolean isRunning(long cluster, Fleet fleet) {

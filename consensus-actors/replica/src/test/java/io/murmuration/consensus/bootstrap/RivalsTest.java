@@ -74,10 +74,48 @@ class RivalsTest {
         calls.swap(record.copy(), now);
         see(UNKNOWN, false);
         calls.swapped("late", now);
+        see(UNKNOWN, false);
 
         assertThat(rivals.disputed()).isZero();
         renew();
+        see(UNKNOWN, false);
         assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
+    }
+
+    @Test
+    void aFollowerDisputesTheRivalOfItsRecord() {
+        record.rival = UNKNOWN;
+        calls.read(now);
+        calls.found("the leader's", record, now);
+
+        see(UNKNOWN, false);
+
+        assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
+    }
+
+    @Test
+    void aNewcomerWaitsForSuspectsOnlyForAWhile() {
+        record.rival = UNKNOWN;
+        renew();
+        rivals.whyNotFound(new Fleet("a", List.of(member(UNKNOWN, false))), seeds, now);
+        state = MemberState.SUSPECT;
+        Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
+
+        assertThat(rivals.whyNotFound(fleet, seeds, now + 29 * SECOND)).contains("b runs cluster c2");
+        assertThat(rivals.whyNotFound(fleet, seeds, now + 30 * SECOND)).isEmpty();
+    }
+
+    @Test
+    void aNewcomerWhoseArbiterIsAwayJoinsOnlyAListedCluster() {
+        RecordCalls failing = new RecordCalls(nothing, new SplittableRandom(1), 0);
+        failing.read(0);
+        failing.failed("it is away", 0);
+        Rivals newcomer = new Rivals(PLACE, failing);
+        Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
+
+        assertThat(newcomer.mayJoin(UNKNOWN, fleet, seeds)).isTrue();
+        assertThat(newcomer.mayJoin(UNKNOWN, fleet, List.of(new Address("127.0.0.1", 7100))))
+                .isFalse();
     }
 
     @Test
@@ -96,6 +134,7 @@ class RivalsTest {
 
         assertThat(see(FORMER, true).contains("b runs cluster c0")).isEqualTo(counts);
         renew();
+        see(FORMER, true);
         assertThat(rivals.disputed()).isEqualTo(counts ? FORMER : 0);
     }
 
@@ -106,6 +145,7 @@ class RivalsTest {
 
         assertThat(see(UNKNOWN, true)).isEmpty();
         renew();
+        see(UNKNOWN, true);
         assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
         assertThat(rivals.needsSeeds()).isTrue();
     }
@@ -139,7 +179,7 @@ class RivalsTest {
         "true, true, true, this node waits",
         "false, true, false, this node waits",
         "false, true, true, ''",
-        "false, false, false, ''"
+        "false, false, false, this node waits"
     })
     void aNewcomerJoinsAnotherClusterOnlyIfThatIsListedAndNoRival(
             boolean isListed, boolean isRelated, boolean isRival, String does) {
@@ -151,7 +191,8 @@ class RivalsTest {
         Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
 
         assertThat(rivals.mayJoin(UNKNOWN, fleet, seeds)).isEqualTo(does.endsWith("joins"));
-        assertThat(rivals.whyNotFound(fleet, seeds).split(",| a cluster", 2)[0]).isEqualTo(does);
+        assertThat(rivals.whyNotFound(fleet, seeds, now).split(",| a cluster", 2)[0])
+                .isEqualTo(does);
     }
 
     @Test
