@@ -28,8 +28,10 @@ public final class Guards {
     /**
      * Does what {@link StashBuffer#unstashAll} does, but begins no message after the session may
      * have expired. The actor then stops, and the messages that are left are logged as dropped.
-     * The messages are handled once you return the result. A persistent actor cannot return it, and
-     * so begins with them in this call.
+     *
+     * <p>The messages are handled once you return the result. A persistent worker or entity cannot
+     * return it: pass {@code Behaviors.same()}, and they follow the current message. A persistent
+     * child needs {@code Effect().stash()}.
      */
     public static <T> Behavior<T> unstashAll(StashBuffer<T> stash, Behavior<T> behavior) {
         return UnstashGuard.unstashAll(stash, behavior, Guards::leadership);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a stored message around the write of a persistent actor with its own stash. */
 @Tag("cluster")
@@ -59,6 +60,9 @@ class AfterWriteTest {
         UNSTASH_AND_STASH_AFTER_WRITE,
         UNSTASH_AND_CONFIRM,
         UNSTASH_AFTER_WRITE,
+        /** Goes into its own stash, and writes when it comes from there. */
+        WRITE_LATER,
+        UNSTASH,
         /** Waits for {@link #OPEN}, and then writes and stashes a new object. */
         COPY_WHEN_OPEN,
         REMIND,
@@ -142,6 +146,15 @@ class AfterWriteTest {
                 }
                 case UNSTASH_AFTER_WRITE ->
                     Effect().persist(1).thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()));
+                case WRITE_LATER ->
+                    isOpen
+                            ? Effect().persist(1).thenRun(() -> got.add("written"))
+                            : Effect().none().thenRun(() -> stash().stash(order));
+                case UNSTASH -> {
+                    isOpen = true;
+                    Guards.unstashAll(stash(), Behaviors.same());
+                    yield Effect().none();
+                }
                 case COPY_WHEN_OPEN ->
                     isOpen
                             ? Effect().persist(1).thenRun(() -> stash().stash(new Object()))
@@ -222,8 +235,39 @@ class AfterWriteTest {
         assertThat(events).filteredOn(WorkerEvent.SetAside.class::isInstance).hasSize(1);
     }
 
+    /** Each life stashes its messages for a moment, before it becomes persistent. */
+    private static Behavior<Object> loading(Behavior<Object> loaded) {
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.withTimers(timers -> {
+                    timers.startSingleTimer("loaded", Duration.ofMillis(50));
+                    return Behaviors.receiveMessage(message -> {
+                        if (message.equals("loaded")) {
+                            return Guards.unstashAll(stash, loaded);
+                        }
+                        stash.stash(message);
+                        return Behaviors.same();
+                    });
+                }));
+    }
+
     @Test
-    void anOutageOfTheJournalSetsNothingAside() {
+    void theElementsOfItsOwnStashWriteOneAfterTheOther() {
+        tell(Order.WRITE_LATER);
+        send(Order.WRITE_LATER);
+        got.clear();
+
+        tell(Order.UNSTASH);
+
+        assertThat(got).containsExactly(Order.UNSTASH, Order.WRITE_LATER, "written", Order.WRITE_LATER, "written");
+        assertThat(move()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOutageOfTheJournalSetsNothingAside(boolean loads) {
+        supervised = inner -> loads ? loading(inner) : inner;
+
         send(Order.FAILED_WRITE);
         pass(300);
 

@@ -54,6 +54,9 @@ final class AkkaStash {
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
+    private static final Pattern OUTAGE = Pattern.compile(
+            "\\$(WriteMessage|ReplayMessages|Upsert|Delete|Get)Failure$|\\$(LoadSnapshotFailed|RecoveryTickEvent)$");
+
     /** The events of other replicas are internal too, but Akka stashes them like commands. */
     private static final Pattern OWN_NAME = Pattern.compile(Pattern.quote(PERSISTENCE)
             + "(\\w+(Protocol|Permitter)\\$.*|\\w+(Success|Failure)|typed\\.(state\\.)?internal\\..*)"
@@ -287,6 +290,11 @@ final class AkkaStash {
     static boolean isFailedWrite(Object message) {
         return isOwn(message)
                 && FAILED_WRITE.matcher(message.getClass().getName()).find();
+    }
+
+    /** Returns whether a message says that a journal or a store has failed, or is late. */
+    static boolean isOutage(Object message) {
+        return isOwn(message) && OUTAGE.matcher(message.getClass().getName()).find();
     }
 
     static boolean isRejectedWrite(Object message) {

@@ -238,11 +238,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /**
      * Returns whether the guard of this thread keeps an element of a stash for later. It does while
-     * Akka would only stash it again: see {@link AkkaStash}.
+     * Akka would only stash it again: see {@link AkkaStash}. It always does if a persistent actor
+     * unstashes to {@code same}, as that could not return the behavior of the element's write.
      */
     static boolean defers(Object element, Behavior<?> next, @Nullable UnstashGuard at) {
         if (Origin.CURRENT.get() instanceof EntityGuard guard
-                && AkkaStash.wouldTake(next)
+                && (AkkaStash.wouldTake(next) || (at == null && AkkaStash.isPersistent(next)))
                 && !AkkaStash.isOwn(element)) {
             guard.stashed = guard.stashed == null ? new StashedMessages(guard.run, next) : guard.stashed;
             guard.stashed.defer(new Deferred(element, at));
@@ -469,6 +470,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     : StopSignal.give(context, settings);
         }
         Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
+        if (stashed != null && AkkaStash.isOutage(own)) {
+            stashed.excuse();
+        }
         if (stashed != null && AkkaStash.isFailedWrite(own)) {
             stashed.failMoved(NOT_WRITTEN.why());
         }

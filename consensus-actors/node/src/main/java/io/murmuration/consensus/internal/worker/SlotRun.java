@@ -129,6 +129,9 @@ final class SlotRun implements Origin {
 
     /** A quota or an outage is not the fault of the message. */
     private static Ending endingOf(Throwable failure) {
+        if (failure instanceof StashedMessages.Postponed) {
+            return Ending.postponed(Loss.unknown(Reason.MACHINE, String.valueOf(failure.getMessage())));
+        }
         String why = Packing.describe(failure);
         return failure instanceof CoordinationException refused
                         && (refused.reason() == Reason.QUOTA || refused.reason() == Reason.NO_QUORUM)

@@ -34,6 +34,9 @@ final class StashedMessages {
     private static final String RESTARTED =
             "a supervisor has restarted its entity before that had handled it from its stash";
 
+    private static final String KEPT = "its entity has kept it, or what may be its copy, in a stash";
+    private static final String BLOCKED = "its entity waits for its journal or its supervisor";
+
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedStage(true);
 
     /**
@@ -85,6 +88,9 @@ final class StashedMessages {
         /** Whether its stash has outlasted a restart, after which nothing may empty that. */
         boolean mayBeForgotten;
 
+        /** Whether the journal of its entity has failed since it came. */
+        boolean isExcused;
+
         Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
             this.opened = opened;
@@ -113,7 +119,7 @@ final class StashedMessages {
             if (successor != null) {
                 successor.drop();
             }
-            StashedMessages.fail(handled, why);
+            StashedMessages.fail(handled, why, isExcused);
         }
 
         /** It comes again, and later messages would pass it. What may be another has to stay. */
@@ -196,6 +202,15 @@ final class StashedMessages {
         }
     }
 
+    /** Ends a delivery without counting against its message. */
+    static final class Postponed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Postponed(String why) {
+            super(why);
+        }
+    }
+
     private final SlotRun run;
     private final List<Waiting> all = new ArrayList<>();
     private Map<Object, List<@Nullable Object>> restarts;
@@ -222,6 +237,9 @@ final class StashedMessages {
 
     /** Those while the actor runs what follows their write, which may stash them. */
     private List<Waiting> written = List.of();
+
+    /** Whether the actor could take no message when it last returned. A timer reads this. */
+    private volatile boolean isBlocked;
 
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
@@ -316,9 +334,10 @@ final class StashedMessages {
     private CompletionStage<?> await(Waiting waiting) {
         CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
         waiting.delivery = delivery;
-        run.region
-                .timing()
-                .after(PATIENCE, () -> fail(delivery, "its entity has kept it, or what may be its copy, in a stash"));
+        run.region.timing().after(PATIENCE, () -> {
+            boolean isExcused = isBlocked;
+            fail(delivery, isExcused ? BLOCKED : KEPT, isExcused);
+        });
         return delivery.thenCompose(work -> work.thenApply(done -> true));
     }
 
@@ -343,18 +362,14 @@ final class StashedMessages {
         all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
         List<Waiting> taken = all.stream().filter(each -> each.isInHand).toList();
         Stored outer = inHand;
-        List<Waiting> takenBefore = lastTaken;
         lastTaken = isNext ? taken : lastTaken;
-        inHand = lastTaken.isEmpty() ? null : lastTaken.getFirst().message;
+        boolean isOfLast = !lastTaken.isEmpty() && (isNext || AkkaStash.isWriting(before));
+        inHand = isOfLast ? lastTaken.getFirst().message : null;
         return next -> {
             inHand = outer;
             Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
             all.forEach(each -> each.took(now, now != before));
             addCopiesOfWritten();
-            if (isNext && AkkaStash.isPersistent(now) && !AkkaStash.isWriting(now)) {
-                // The command that has unstashed this one may still write.
-                lastTaken = takenBefore;
-            }
             taken.forEach(each -> each.hasReturned = true);
             // The next element may replace the supervisor, with its count.
             if (AkkaStash.hasRestarted(marks, before)) {
@@ -415,7 +430,8 @@ final class StashedMessages {
         restarts = AkkaStash.restartsOf(now);
         inHand = null;
         isUnsure = false;
-        if (!AkkaStash.wouldTake(now)) {
+        isBlocked = AkkaStash.wouldTake(now);
+        if (!isBlocked) {
             all.removeIf(each -> !each.isNew && isLeftBehind(each, actor, now));
             confirmEach(each -> each.hasLeft(now));
         }
@@ -459,6 +475,11 @@ final class StashedMessages {
         waiting.handled.complete(waiting.successor == null ? waiting.work : waiting.successor.after(waiting.work));
     }
 
+    /** An outage of the journal is not the fault of those that wait. */
+    void excuse() {
+        all.forEach(each -> each.isExcused = true);
+    }
+
     /** Lets those come again that the behavior may have handled before it failed. */
     void failMoved(String why) {
         failEach(Waiting::hasMoved, why);
@@ -481,7 +502,7 @@ final class StashedMessages {
         all.removeAll(failed);
     }
 
-    private static void fail(CompletableFuture<?> delivery, String why) {
-        delivery.completeExceptionally(new IllegalStateException(why));
+    private static void fail(CompletableFuture<?> delivery, String why, boolean isExcused) {
+        delivery.completeExceptionally(isExcused ? new Postponed(why) : new IllegalStateException(why));
     }
 }

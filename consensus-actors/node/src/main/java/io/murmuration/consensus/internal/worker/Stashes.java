@@ -97,6 +97,8 @@ final class Stashes {
     /** The elements that have left them, and wait before the guard. */
     private final List<Deferred> deferred;
 
+    private @Nullable Persistent followed;
+
     /** Finds the stashes of a behavior of this actor. */
     Stashes(ActorContext<?> actor, Behavior<?> behavior, List<Deferred> deferred) {
         this.actor = actor;
@@ -118,9 +120,14 @@ final class Stashes {
         return near.all.stream().mapToInt(StashBuffer::size).sum();
     }
 
-    /** Adds those of a later behavior. */
+    /** Adds those of a later behavior. A persistent actor changes only its state in a write. */
+    @SuppressWarnings("ReferenceEquality") // Only the same object counts.
     void follow(Behavior<?> behavior) {
-        search(behavior, true, MAX_OBJECTS);
+        Persistent own = AkkaStash.persistentIn(behavior);
+        if (own == null || followed == null || own.stash() != followed.stash() || own.handler() != followed.handler()) {
+            followed = own;
+            search(behavior, true, MAX_OBJECTS);
+        }
     }
 
     static @Nullable ActorContext<?> ownerOf(Object stash) {
@@ -144,7 +151,8 @@ final class Stashes {
                 }
             } else if (seen.add(each)) {
                 Persistent own = each instanceof Behavior<?> inner ? AkkaStash.persistentIn(inner) : null;
-                if (own != null) {
+                if (own != null && seen.add(own.stash())) {
+                    // Each interceptor around it leads here.
                     all.add(own.stash());
                     search(own.handler(), false, Math.min(far, MAX_OBJECTS_OF_PERSISTENT));
                 }

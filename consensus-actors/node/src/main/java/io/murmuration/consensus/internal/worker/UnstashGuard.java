@@ -88,6 +88,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         this.stash = stash;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     public static <M> Behavior<M> unstashAll(
             StashBuffer<M> stash,
             Behavior<M> behavior,
@@ -95,9 +96,14 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         Function<akka.actor.typed.javadsl.ActorContext<?>, Behavior<M>> unstash = actor ->
                 unstashAll(stash, behavior, new UnstashGuard(leadership.apply(actor), stash, false), actor.getSelf());
         ActorContext<?> owner = Stashes.ownerOf(stash);
-        return owner != null && AkkaStash.isPersistent(owner.currentBehavior())
-                ? unstash.apply(owner.asJava())
-                : Behaviors.setup(unstash::apply);
+        if (owner != null
+                && behavior == Behaviors.<M>same()
+                && Origin.CURRENT.get() instanceof EntityGuard
+                && AkkaStash.isPersistent(owner.currentBehavior())) {
+            // Its handlers cannot return a behavior, and its guard takes the elements for later.
+            return unstash.apply(owner.asJava());
+        }
+        return Behaviors.setup(unstash::apply);
     }
 
     private static <M> Behavior<M> unstashAll(
