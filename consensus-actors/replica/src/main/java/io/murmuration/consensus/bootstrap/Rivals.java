@@ -137,7 +137,8 @@ final class Rivals {
             long cluster = clusterOf(each);
             if (cluster == 0 || !isRunning(cluster, fleet) || (record != null && record.isOver(cluster))) {
                 continue;
-            } else if (record == null || mayJoin(cluster, fleet, seeds)) {
+            }
+            if (record == null || mayJoin(cluster, fleet, seeds)) {
                 return "this node joins a cluster";
             } else if (each.member().isLive() && (record.rival != cluster || mayBeOwn(cluster, fleet, seeds))) {
                 aliveNanos = each.member().state() == MemberState.ALIVE ? Long.valueOf(now) : aliveNanos;
