@@ -8,6 +8,7 @@ import io.murmuration.consensus.internal.worker.UnstashGuard.Deferred;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,7 +59,7 @@ final class StashedMessages {
         Set<Object> others = Stashes.byIdentity();
 
         /** The elements when the behavior last took it up. One more of a constant is a copy. */
-        Map<Object, Integer> counts = Map.of();
+        IdentityHashMap<Object, Integer> counts = new IdentityHashMap<>(0);
 
         /** Completes with the work that confirms it. */
         final CompletableFuture<CompletionStage<?>> handled = new CompletableFuture<>();

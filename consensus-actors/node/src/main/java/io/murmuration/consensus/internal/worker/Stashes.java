@@ -263,8 +263,8 @@ final class Stashes {
     }
 
     /** Returns how often each element waits. */
-    Map<Object, Integer> counts() {
-        Map<Object, Integer> counts = new IdentityHashMap<>();
+    IdentityHashMap<Object, Integer> counts() {
+        IdentityHashMap<Object, Integer> counts = new IdentityHashMap<>();
         forEach(each -> counts.merge(each, 1, Integer::sum));
         return counts;
     }
