@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rivals {
 
-    /** A single survivor only suspects the others, however long they are gone. */
-    private static final long SUSPECTED_NANOS = 30 * RecordCalls.SECOND;
+    /** A member that is suspected or dead may only pause or restart. */
+    private static final long RETURN_NANOS = 30 * RecordCalls.SECOND;
 
     private final int place;
     private final RecordCalls calls;
@@ -33,8 +33,10 @@ final class Rivals {
 
     private List<Instance> disputing = List.of();
 
-    /** When a member of a cluster that this node may not join was last alive; null for never. */
-    private @Nullable Long aliveNanos;
+    /** The last member that has kept this node from founding a cluster, and when. */
+    private @Nullable Instance inWay;
+
+    private long inWayNanos;
 
     /** @param place a hash of where the arbiter is */
     Rivals(int place, RecordCalls calls) {
@@ -117,7 +119,10 @@ final class Rivals {
     boolean mayJoin(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         ClusterRecord record = calls.record();
         if (record == null) {
-            return calls.isKnown() || (!calls.problem().isEmpty() && mayBeOwn(cluster, fleet, seeds));
+            // The handover in an outage must not depend on complete seeds.
+            return calls.isKnown()
+                    || (!calls.problem().isEmpty()
+                            && (mayBeOwn(cluster, fleet, seeds) || !isElsewhere(cluster, fleet)));
         } else if (record.isOver(cluster) || record.cluster == cluster) {
             return !record.isOver(cluster);
         }
@@ -132,7 +137,6 @@ final class Rivals {
      */
     String whyNotFound(Fleet fleet, @Nullable List<Address> seeds, long now) {
         ClusterRecord record = calls.record();
-        String why = "";
         for (Instance each : fleet.instances()) {
             long cluster = clusterOf(each);
             if (cluster == 0 || !isRunning(cluster, fleet) || (record != null && record.isOver(cluster))) {
@@ -140,18 +144,45 @@ final class Rivals {
             }
             if (record == null || mayJoin(cluster, fleet, seeds)) {
                 return "this node joins a cluster";
-            } else if (each.member().isLive() && (record.rival != cluster || mayBeOwn(cluster, fleet, seeds))) {
-                aliveNanos = each.member().state() == MemberState.ALIVE ? Long.valueOf(now) : aliveNanos;
-                why = "this node waits, as " + runs(each) + ", which its record does not name. If that is a trial, or"
-                        + " has begun without its volume, stop its instances. Otherwise mount the volume of this node,"
-                        + " or list those instances in its seeds";
+            } else if (each.member().state() == MemberState.ALIVE
+                    && (record.rival != cluster || mayBeOwn(cluster, fleet, seeds))) {
+                inWay = each;
+                inWayNanos = now;
             }
         }
-        return aliveNanos != null && now - aliveNanos < SUSPECTED_NANOS ? why : "";
+        Instance last = inWay;
+        if (last == null || record == null || now - inWayNanos >= RETURN_NANOS || hasGone(last, fleet, record)) {
+            return "";
+        }
+        return "this node waits, as " + runs(last) + ", which its record does not name. If that is a trial, or has"
+                + " begun without its volume, stop its instances. Otherwise mount the volume of this node"
+                + (record.rival == clusterOf(last) ? "" : ", or list those instances in its seeds");
+    }
+
+    private static boolean hasGone(Instance member, Fleet fleet, ClusterRecord record) {
+        long cluster = clusterOf(member);
+        return record.isOver(cluster)
+                || fleet.hasEnded(cluster)
+                || fleet.instances().stream()
+                        .anyMatch(each ->
+                                each.member().id().equals(member.member().id())
+                                        && each.member().state() == MemberState.LEFT
+                                        && !isRunning(cluster, fleet));
     }
 
     private static boolean mayBeOwn(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         return seeds != null && (seeds.isEmpty() || isListed(cluster, fleet, seeds));
+    }
+
+    /** Returns whether the members of a cluster show only other arbiters than that of this node. */
+    private boolean isElsewhere(long cluster, Fleet fleet) {
+        List<Long> marks = fleet.instances().stream()
+                .filter(each -> clusterOf(each) == cluster && each.member().isLive())
+                .map(each -> each.advertisement().arbiterMark())
+                .filter(mark -> mark != 0 && mark != ArbiterMark.FREE)
+                .toList();
+        return !marks.isEmpty()
+                && marks.stream().noneMatch(mark -> ArbiterMark.haveSamePlace(mark, ArbiterMark.of(place)));
     }
 
     private static boolean isRunning(long cluster, Fleet fleet) {

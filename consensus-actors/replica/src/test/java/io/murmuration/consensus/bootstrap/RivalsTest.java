@@ -93,29 +93,32 @@ class RivalsTest {
         assertThat(rivals.disputed()).isEqualTo(UNKNOWN);
     }
 
-    @Test
-    void aNewcomerWaitsForSuspectsOnlyForAWhile() {
+    @ParameterizedTest
+    @CsvSource({"SUSPECT, true", "DEAD, true", "LEFT, false"})
+    void aNewcomerWaitsAWhileForARivalThatMayReturn(MemberState later, boolean waits) {
         record.rival = UNKNOWN;
         renew();
         rivals.whyNotFound(new Fleet("a", List.of(member(UNKNOWN, false))), seeds, now);
-        state = MemberState.SUSPECT;
+        state = later;
         Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
 
-        assertThat(rivals.whyNotFound(fleet, seeds, now + 29 * SECOND)).contains("b runs cluster c2");
+        assertThat(rivals.whyNotFound(fleet, seeds, now + 29 * SECOND).contains("b runs cluster c2"))
+                .isEqualTo(waits);
         assertThat(rivals.whyNotFound(fleet, seeds, now + 30 * SECOND)).isEmpty();
     }
 
-    @Test
-    void aNewcomerWhoseArbiterIsAwayJoinsOnlyAListedCluster() {
+    @ParameterizedTest
+    @CsvSource({"true, other, true", "false, other, false", "false, same, true", "false, none, true"})
+    void aNewcomerWhoseArbiterIsAwayShunsOnlyAnUnlistedClusterWithAnother(
+            boolean isListed, String place, boolean joins) {
         RecordCalls failing = new RecordCalls(nothing, new SplittableRandom(1), 0);
         failing.read(0);
         failing.failed("it is away", 0);
-        Rivals newcomer = new Rivals(PLACE, failing);
+        mark = place.equals("none") ? 0 : ArbiterMark.of(place.equals("same") ? PLACE : PLACE + 1);
+        seeds = isListed ? seeds : List.of(new Address("127.0.0.1", 7100));
         Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
 
-        assertThat(newcomer.mayJoin(UNKNOWN, fleet, seeds)).isTrue();
-        assertThat(newcomer.mayJoin(UNKNOWN, fleet, List.of(new Address("127.0.0.1", 7100))))
-                .isFalse();
+        assertThat(new Rivals(PLACE, failing).mayJoin(UNKNOWN, fleet, seeds)).isEqualTo(joins);
     }
 
     @Test
