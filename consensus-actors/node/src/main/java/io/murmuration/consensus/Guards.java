@@ -29,9 +29,9 @@ public final class Guards {
      * Does what {@link StashBuffer#unstashAll} does, but begins no message after the session may
      * have expired. The actor then stops, and the messages that are left are logged as dropped.
      *
-     * <p>The messages are handled once you return the result. A persistent worker or entity cannot
-     * return it: pass {@code Behaviors.same()}, and they follow the current message. A persistent
-     * child needs {@code Effect().stash()}.
+     * <p>The messages are handled once you return the result. A persistent actor cannot return it,
+     * and so handles them in this call. If they write, call it in the {@code thenRun} of a write,
+     * after which they follow one by one.
      */
     public static <T> Behavior<T> unstashAll(StashBuffer<T> stash, Behavior<T> behavior) {
         return UnstashGuard.unstashAll(stash, behavior, Guards::leadership);

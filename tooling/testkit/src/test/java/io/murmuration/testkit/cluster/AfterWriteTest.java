@@ -63,6 +63,7 @@ class AfterWriteTest {
         /** Goes into its own stash, and writes when it comes from there. */
         WRITE_LATER,
         UNSTASH,
+        UNSTASH_AND_STOP,
         /** Waits for {@link #OPEN}, and then writes and stashes a new object. */
         COPY_WHEN_OPEN,
         REMIND,
@@ -151,10 +152,14 @@ class AfterWriteTest {
                             ? Effect().persist(1).thenRun(() -> got.add("written"))
                             : Effect().none().thenRun(() -> stash().stash(order));
                 case UNSTASH -> {
-                    isOpen = true;
                     Guards.unstashAll(stash(), Behaviors.same());
                     yield Effect().none();
                 }
+                case UNSTASH_AND_STOP ->
+                    Effect()
+                            .none()
+                            .thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()))
+                            .thenStop();
                 case COPY_WHEN_OPEN ->
                     isOpen
                             ? Effect().persist(1).thenRun(() -> stash().stash(new Object()))
@@ -255,12 +260,49 @@ class AfterWriteTest {
     void theElementsOfItsOwnStashWriteOneAfterTheOther() {
         tell(Order.WRITE_LATER);
         send(Order.WRITE_LATER);
+        tell(Order.OPEN);
+        got.clear();
+
+        tell(Order.UNSTASH_AFTER_WRITE);
+
+        assertThat(got).endsWith(Order.WRITE_LATER, "written", Order.WRITE_LATER, "written");
+        assertThat(move()).isEmpty();
+    }
+
+    @Test
+    void anElementThatWritesWithinAHandlerFailsTheEntityAndComesAgain() {
+        send(Order.WRITE_LATER);
+        tell(Order.WRITE_LATER);
+        tell(Order.OPEN);
         got.clear();
 
         tell(Order.UNSTASH);
+        pass(5);
 
-        assertThat(got).containsExactly(Order.UNSTASH, Order.WRITE_LATER, "written", Order.WRITE_LATER, "written");
-        assertThat(move()).isEmpty();
+        assertThat(got).containsExactly(Order.UNSTASH, Order.WRITE_LATER, Order.WRITE_LATER);
+        assertThat(move()).containsExactly(Order.WRITE_LATER);
+    }
+
+    @Test
+    void aHandlerEmptiesItsStashBeforeItStops() {
+        tell(Order.HOARD);
+
+        tell(Order.UNSTASH_AND_STOP);
+
+        assertThat(got).containsExactly(Order.HOARD, Order.UNSTASH_AND_STOP, Order.NOTE);
+    }
+
+    @Test
+    void aMessageThatABusyEntityKeepsIsSetAside() {
+        send(Order.COPY_WHEN_OPEN);
+
+        for (int write = 0; write < 1_200; write++) {
+            ann.tell(Order.WRITE);
+            // A write takes a little longer.
+            cluster.time().advance(Duration.ofMillis(98));
+        }
+
+        assertThat(events).anyMatch(WorkerEvent.SetAside.class::isInstance);
     }
 
     @ParameterizedTest

@@ -72,7 +72,8 @@ class CopySimulationTest {
         story = "seed " + seed + ", " + setting + ", " + copy + (isHidden ? ", hidden, " : ", ") + remedy;
         Files.createDirectory(top.resolve("volume"));
         mount("copy");
-        try (Platform _ = platform = new Platform("transient = on\nexpect = 1\n" + folder("volume"))) {
+        platform = new Platform("transient = on\nexpect = 1\n" + folder("volume"));
+        try (Platform _ = platform) {
             prepare(copy);
             List<Instance> misled = isHidden ? startHidden() : platform.launch(1 + random.nextInt(2), misleading());
             platform.pass(isHidden ? MEETING : Duration.ZERO);

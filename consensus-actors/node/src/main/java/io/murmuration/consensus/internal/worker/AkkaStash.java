@@ -266,6 +266,11 @@ final class AkkaStash {
         return isWriteState(state(behavior));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
+    static boolean isInSameState(Behavior<?> one, Behavior<?> other) {
+        return innermost(one) == innermost(other);
+    }
+
     private static boolean isWriteState(String state) {
         return state.contains("$Persisting") || state.endsWith("$StoringSnapshot");
     }

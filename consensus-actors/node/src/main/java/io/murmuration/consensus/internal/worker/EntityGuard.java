@@ -106,6 +106,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** Looks whether the stored message was stashed, once its persistent actor has written. */
     private @Nullable Runnable afterWrite;
 
+    /** The write that an element has begun within an unstashing to {@code same}; else null. */
+    private @Nullable Behavior<Object> nestedWrite;
+
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
 
@@ -238,12 +241,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /**
      * Returns whether the guard of this thread keeps an element of a stash for later. It does while
-     * Akka would only stash it again: see {@link AkkaStash}. It always does if a persistent actor
-     * unstashes to {@code same}, as that could not return the behavior of the element's write.
+     * Akka would only stash it again: see {@link AkkaStash}.
      */
     static boolean defers(Object element, Behavior<?> next, @Nullable UnstashGuard at) {
         if (Origin.CURRENT.get() instanceof EntityGuard guard
-                && (AkkaStash.wouldTake(next) || (at == null && AkkaStash.isPersistent(next)))
+                && AkkaStash.wouldTake(next)
                 && !AkkaStash.isOwn(element)) {
             guard.stashed = guard.stashed == null ? new StashedMessages(guard.run, next) : guard.stashed;
             guard.stashed.defer(new Deferred(element, at));
@@ -279,6 +281,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /** Confirms the stored messages that have left a stash. */
     private Behavior<Object> checkStashed(TypedActorContext<Object> context, Behavior<Object> next) {
+        if (nestedWrite != null && !AkkaStash.isInSameState(nestedWrite, next)) {
+            // The actor would ignore the end of that write, and use its sequence number again.
+            throw new IllegalStateException("a persistent actor has written within the unstashAll of a StashBuffer:"
+                    + " use Effect().stash(), or unstash in the thenRun of a write");
+        }
         StashedMessages waiting = stashed;
         Loss loss = waiting == null ? null : lossOf(next);
         if (loss != null) {
@@ -373,9 +380,14 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             }
             Behavior<Object> current = context.asScala().currentBehavior();
             // Unstashing to same enters the actor again, and those messages have had their turn.
-            Object due = outer == null ? due(message, current) : defers(message, current, null) ? null : message;
+            Object due = outer == null
+                    ? due(message, current)
+                    : defers(message, Objects.requireNonNullElse(nestedWrite, current), null) ? null : message;
             Behavior<Object> next =
                     due == null ? Behaviors.same() : checkStashed(context, receive(context, due, target));
+            if (outer != null && AkkaStash.isPersistent(current) && AkkaStash.isWriting(next)) {
+                nestedWrite = next;
+            }
             if (message == Resume.INSTANCE && due != null && Behavior.isUnhandled(next)) {
                 context.asScala().onUnhandled(due);
                 return Behaviors.same();
@@ -393,6 +405,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private @Nullable Thread enter() {
         Thread outer = thread;
         thread = Thread.currentThread();
+        nestedWrite = outer == null ? null : nestedWrite;
         if (outer == null && stashed != null) {
             stashed.begins();
         }
@@ -574,6 +587,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             }
             boolean goesOn = next == Behaviors.same()
                     && !holds()
+                    && nestedWrite == null
                     && count < TURN
                     && run.region.nowNanos() - begunNanos < TURN_NANOS;
             boolean wasRestarted = restarts != null && AkkaStash.hasRestarted(restarts, before);

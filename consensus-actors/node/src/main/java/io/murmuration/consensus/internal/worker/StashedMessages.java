@@ -239,8 +239,8 @@ final class StashedMessages {
     /** Those while the actor runs what follows their write, which may stash them. */
     private List<Waiting> written = List.of();
 
-    /** Whether the actor could take no message when it last returned. A timer reads this. */
-    private volatile boolean isBlocked;
+    /** Since when the actor can take no message; null if it can. A timer reads this. */
+    private volatile @Nullable Long blockedNanos;
 
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
@@ -336,7 +336,8 @@ final class StashedMessages {
         CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
         waiting.delivery = delivery;
         run.region.timing().after(PATIENCE, () -> {
-            boolean isExcused = isBlocked;
+            Long since = blockedNanos;
+            boolean isExcused = since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2;
             fail(delivery, isExcused ? BLOCKED : KEPT, isExcused);
         });
         return delivery.thenCompose(work -> work.thenApply(done -> true));
@@ -363,6 +364,7 @@ final class StashedMessages {
         all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
         List<Waiting> taken = all.stream().filter(each -> each.isInHand).toList();
         Stored outer = inHand;
+        List<Waiting> takenBefore = lastTaken;
         lastTaken = isNext ? taken : lastTaken;
         boolean isOfLast = !lastTaken.isEmpty() && (isNext || AkkaStash.isWriting(before));
         inHand = isOfLast ? lastTaken.getFirst().message : null;
@@ -371,6 +373,10 @@ final class StashedMessages {
             Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
             all.forEach(each -> each.took(now, now != before));
             addCopiesOfWritten();
+            if (isNext && before != Behaviors.same() && !AkkaStash.isWriting(now)) {
+                // The command that has unstashed this one from a StashBuffer may still write.
+                lastTaken = takenBefore;
+            }
             taken.forEach(each -> each.hasReturned = true);
             // The next element may replace the supervisor, with its count.
             if (AkkaStash.hasRestarted(marks, before)) {
@@ -431,8 +437,10 @@ final class StashedMessages {
         restarts = AkkaStash.restartsOf(now);
         inHand = null;
         isUnsure = false;
-        isBlocked = AkkaStash.wouldTake(now);
-        if (!isBlocked) {
+        if (AkkaStash.wouldTake(now)) {
+            blockedNanos = Objects.requireNonNullElse(blockedNanos, run.region.nowNanos());
+        } else {
+            blockedNanos = null;
             all.removeIf(each -> !each.isNew && isLeftBehind(each, actor, now));
             confirmEach(each -> each.hasLeft(now));
         }

@@ -88,7 +88,6 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         this.stash = stash;
     }
 
-    @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     public static <M> Behavior<M> unstashAll(
             StashBuffer<M> stash,
             Behavior<M> behavior,
@@ -96,14 +95,10 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         Function<akka.actor.typed.javadsl.ActorContext<?>, Behavior<M>> unstash = actor ->
                 unstashAll(stash, behavior, new UnstashGuard(leadership.apply(actor), stash, false), actor.getSelf());
         ActorContext<?> owner = Stashes.ownerOf(stash);
-        if (owner != null
-                && behavior == Behaviors.<M>same()
-                && Origin.CURRENT.get() instanceof EntityGuard
-                && AkkaStash.isPersistent(owner.currentBehavior())) {
-            // Its handlers cannot return a behavior, and its guard takes the elements for later.
-            return unstash.apply(owner.asJava());
-        }
-        return Behaviors.setup(unstash::apply);
+        // The handlers of a persistent actor cannot return a behavior.
+        return owner != null && AkkaStash.isPersistent(owner.currentBehavior())
+                ? unstash.apply(owner.asJava())
+                : Behaviors.setup(unstash::apply);
     }
 
     private static <M> Behavior<M> unstashAll(
