@@ -25,7 +25,7 @@ final class Rivals {
 
     private long suspectedNanos;
 
-    /** That cluster, once this one has renewed its record since; else 0. */
+    /** The suspected cluster if a later renewal of the record proves it a rival; else 0. */
     private long disputed;
 
     /** The cluster that disputes this node's, and that the seeds have listed since; 0 for none. */

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a stored message around the write of a persistent actor with its own stash. */
+/** A persistent actor with its own stash loses no stored message before or after a write. */
 @Tag("cluster")
 @MurmurationTest(nodes = 1, config = """
         akka.persistence.journal.plugin = rows
