@@ -47,7 +47,8 @@ public final class DecommissionPlan {
      * The replica that leaves.
      *
      * @param forgetful whether absent replicas can never return, because nothing is stored on disk
-     * @param live replicas that run and belong to the group, or are about to be added
+     * @param live replicas that run and belong to the group, or are about to be added; 0 stands for
+     *     any that has no id yet
      * @param nodesOfStore those with a replica of the store; none if they are not known
      */
     public record Leaver(long replica, boolean forgetful, Set<Long> live, List<String> nodesOfStore) {
@@ -149,8 +150,7 @@ public final class DecommissionPlan {
             return new Step(Deed.NOTHING, 0);
         }
         if (heirs.isEmpty() && learners.isEmpty()) {
-            boolean alone = gone.containsAll(away) && !hasNewcomers(status, leaver.live());
-            return new Step(alone ? Deed.ALONE : Deed.WAIT, 0);
+            return new Step(isAlone(status, leaver, gone) ? Deed.ALONE : Deed.WAIT, 0);
         }
         if (votes && heirs.size() <= away.size()) {
             // Without this voter the others would have no majority.
@@ -189,9 +189,11 @@ public final class DecommissionPlan {
         return present > voters.size() / 2;
     }
 
-    private static boolean hasNewcomers(GroupStatus status, Set<Long> live) {
-        Set<Long> coming = new TreeSet<>(live);
-        status.replicas().forEach(each -> coming.remove(each.address().replica()));
-        return !coming.isEmpty();
+    /** A learner that was just added is as silent as one that has crashed. */
+    private static boolean isAlone(GroupStatus status, Leaver leaver, Set<Long> gone) {
+        List<Long> listed =
+                status.replicas().stream().map(each -> each.address().replica()).toList();
+        return listed.containsAll(leaver.live())
+                && listed.stream().allMatch(each -> each == leaver.replica() || gone.contains(each));
     }
 }

@@ -129,6 +129,24 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
                 .anyMatch(each -> each.holds(cluster) || !each.advertisement().isTransient());
     }
 
+    /**
+     * Returns the replicas of that cluster on live members, and 0 if another member is about to get
+     * one.
+     */
+    public SortedSet<Long> expected(long cluster) {
+        TreeSet<Long> replicas = new TreeSet<>();
+        for (Instance each : instances) {
+            boolean joins = each.isFor(cluster)
+                    && !each.name().equals(self)
+                    && !Part.STOPPED.isOf(each.member())
+                    && (each.advertisement().isTransient() ? each.isEligible() : each.stage() == Stage.STAYING);
+            if (each.member().isLive() && (each.holds(cluster) || joins)) {
+                replicas.add(each.holds(cluster) ? each.advertisement().replicaId() : 0);
+            }
+        }
+        return replicas;
+    }
+
     /** Returns whether no live member has a replica of that cluster, and none is expected back. */
     public boolean isDeserted(long cluster) {
         return !hasReplicaOf(cluster)

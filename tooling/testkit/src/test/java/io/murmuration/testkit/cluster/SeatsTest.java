@@ -8,9 +8,11 @@ import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.membership.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,50 @@ class SeatsTest {
 
             cluster.await("another node leads", () -> cluster.leader() != leaving);
             assertThat(voters(cluster)).hasSize(2).doesNotContain(leaving.name());
+        }
+    }
+
+    /** The newcomer says nothing at first, then has no replica, and then one that was not heard. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theOnlyVoterIsDecommissionedInFavourOfAMemberThatHasJustJoined(boolean startsAtOnce) {
+        for (int millis : new int[] {0, 1, 2, 3, 4, 5, 6, 8, 10, 15, 50, 100, 110, 200}) {
+            try (Platform platform = new Platform("expect = 1\ninitial-members = [node-1]")) {
+                Platform.Instance first = platform.start(1).getFirst();
+                platform.await(first.coordination.kv().put("a", "kept"));
+                platform.startsConsensus = startsAtOnce;
+                Platform.Instance next = platform.launch(1, "").getFirst();
+                Membership seen = Membership.get(first.process.system());
+                platform.awaitExactly(() -> seen.view().member(next.name()).isPresent());
+                platform.pass(Duration.ofMillis(millis));
+
+                CompletionStage<Void> done = first.coordination.decommission(Duration.ofSeconds(10));
+                platform.pass(Duration.ofMillis(millis));
+                next.coordination.start();
+                platform.await(done);
+                platform.crash(List.of(first));
+
+                CompletionStage<String> read = next.coordination
+                        .kv()
+                        .get("a")
+                        .thenApply(found -> found.orElseThrow().value().utf8())
+                        .exceptionally(Throwable::getMessage);
+                assertThat(platform.await(read)).as("after %d ms", millis).isEqualTo("kept");
+            }
+        }
+    }
+
+    @Test
+    void aMemberWithoutConsensusDoesNotKeepTheOnlyVoter() {
+        try (Platform platform = new Platform("expect = 1\ninitial-members = [node-1]")) {
+            Platform.Instance first = platform.start(1).getFirst();
+            platform.startsConsensus = false;
+            platform.await(platform.launch(1, "").getFirst().joined);
+
+            CompletionStage<Void> done = first.coordination.decommission(Duration.ofMinutes(1));
+            platform.pass(Duration.ofSeconds(3));
+
+            assertThat(done).isCompleted();
         }
     }
 

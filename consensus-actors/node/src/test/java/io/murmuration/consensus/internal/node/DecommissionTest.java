@@ -125,6 +125,15 @@ class DecommissionTest {
                 .isEqualTo(new Step(Deed.WAIT, 0));
     }
 
+    @Test
+    void alsoForALearnerThatTheLeaderHasNotHeardYet() {
+        GroupStatus justAdded = group("leader", "-learner");
+        Leaver leaver = new Leaver(1, true, Set.of(1L, 2L));
+
+        assertThat(DecommissionPlan.next(justAdded, leaver, Set.of())).isEqualTo(new Step(Deed.WAIT, 0));
+        assertThat(DecommissionPlan.next(justAdded, leaver, GONE)).isEqualTo(new Step(Deed.ALONE, 0));
+    }
+
     /** A transfer creates a new leader, which is then asked right after its election. */
     @Test
     void aNewLeadersViewOfAbsentReplicasIsNotTrustedAtFirst() {
