@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
         akka.persistence.journal.plugin = rows
         akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
         akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+        akka.persistence.max-concurrent-recoveries = 1
         rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
         rows.plugin-dispatcher = akka.actor.default-dispatcher
         """)
@@ -62,6 +63,9 @@ class AfterWriteTest {
         UNSTASH_AFTER_WRITE,
         /** Goes into its own stash, and writes when it comes from there. */
         WRITE_LATER,
+        STOP_LATER,
+        THROW_LATER,
+        NOTE_LATER,
         UNSTASH,
         UNSTASH_AND_STOP,
         /** Waits for {@link #OPEN}, and then writes and stashes a new object. */
@@ -124,6 +128,10 @@ class AfterWriteTest {
             };
         }
 
+        private Effect<Integer, Integer> keep(Order order) {
+            return Effect().none().thenRun(() -> stash().stash(order));
+        }
+
         private Effect<Integer, Integer> handle(Order order) {
             return switch (order) {
                 case NOTE -> Effect().none();
@@ -147,10 +155,15 @@ class AfterWriteTest {
                 }
                 case UNSTASH_AFTER_WRITE ->
                     Effect().persist(1).thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()));
-                case WRITE_LATER ->
-                    isOpen
-                            ? Effect().persist(1).thenRun(() -> got.add("written"))
-                            : Effect().none().thenRun(() -> stash().stash(order));
+                case WRITE_LATER -> isOpen ? Effect().persist(1).thenRun(() -> got.add("written")) : keep(order);
+                case STOP_LATER -> isOpen ? Effect().stop() : keep(order);
+                case THROW_LATER -> {
+                    if (isOpen) {
+                        throw new IllegalStateException("as the test wants");
+                    }
+                    yield keep(order);
+                }
+                case NOTE_LATER -> isOpen ? Effect().none().thenRun(() -> got.add("noted")) : keep(order);
                 case UNSTASH -> {
                     Guards.unstashAll(stash(), Behaviors.same());
                     yield Effect().none();
@@ -205,6 +218,17 @@ class AfterWriteTest {
         pass(1);
     }
 
+    private void supervise(String supervisor) {
+        SupervisorStrategy strategy = switch (supervisor) {
+            case "restart" -> SupervisorStrategy.restart();
+            case "backoff" -> SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+            case "resume" -> SupervisorStrategy.resume();
+            default -> SupervisorStrategy.stop();
+        };
+        supervised = inner ->
+                supervisor.equals("none") ? inner : Behaviors.supervise(inner).onFailure(strategy);
+    }
+
     /** Moves the slot away and back, and returns what comes again. */
     private List<Object> move() {
         got.clear();
@@ -224,13 +248,7 @@ class AfterWriteTest {
         "REJECTED_WRITE, none"
     })
     void aMessageThatAlwaysFailsAtTheEndOfItsWriteIsSetAside(Order order, String supervisor) {
-        SupervisorStrategy strategy = switch (supervisor) {
-            case "restart" -> SupervisorStrategy.restart();
-            case "backoff" -> SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
-            default -> SupervisorStrategy.stop();
-        };
-        supervised = inner ->
-                supervisor.equals("none") ? inner : Behaviors.supervise(inner).onFailure(strategy);
+        supervise(supervisor);
 
         send(order);
         send(Order.WRITE);
@@ -283,6 +301,34 @@ class AfterWriteTest {
         assertThat(move()).containsExactly(Order.WRITE_LATER);
     }
 
+    /** The node has one recovery permit, so the next life recovers only if that was given back. */
+    @ParameterizedTest
+    @CsvSource({
+        "STOP_LATER, none",
+        "STOP_LATER, restart",
+        "THROW_LATER, none",
+        "THROW_LATER, stop",
+        "THROW_LATER, resume",
+        "THROW_LATER, restart",
+        "THROW_LATER, backoff"
+    })
+    void aMessageBehindAnElementThatStopsOrThrowsWithinAHandlerIsHandled(Order first, String supervisor) {
+        supervise(supervisor);
+        tell(first);
+        send(Order.NOTE_LATER);
+        tell(Order.OPEN);
+
+        tell(Order.UNSTASH);
+        pass(12);
+        tell(Order.OPEN);
+        tell(Order.UNSTASH);
+
+        assertThat(got).containsOnlyOnce("noted");
+        assertThat(move()).isEmpty();
+        tell(Order.NOTE);
+        assertThat(got).containsExactly(Order.NOTE);
+    }
+
     @Test
     void aHandlerEmptiesItsStashBeforeItStops() {
         tell(Order.HOARD);
@@ -314,6 +360,18 @@ class AfterWriteTest {
         pass(300);
 
         assertThat(got).hasSizeGreaterThan(5);
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void norDoesOneOfItsWritesAloneWhileAMessageIsInTheStash() {
+        send(Order.COPY_WHEN_OPEN);
+
+        for (int second = 0; second < 120; second += 3) {
+            tell(Order.FAILED_WRITE);
+            pass(2);
+        }
+
         assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
     }
 

@@ -1,6 +1,5 @@
 package io.murmuration.consensus.internal.node;
 
-import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
@@ -10,20 +9,16 @@ import io.murmuration.consensus.autopilot.DecommissionPlan.Ending;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Silence;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
-import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.membership.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,32 +52,21 @@ public final class Decommission {
     private final String name;
     private final GroupClient groupClient;
     private final GroupAdmin group;
-    private final Membership membership;
-    private final Function<Set<Long>, Leaver> leaver;
+    private final Supplier<Leaver> leaver;
     private final Silence silence;
     private final Last last;
-    private final long declaredNanos;
     private final long untilNanos;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-    /** @param leaver gets the live replicas before each step, on the client's threads */
-    Decommission(
-            String name,
-            GroupClient groupClient,
-            Membership membership,
-            Function<Set<Long>, Leaver> leaver,
-            Duration patience,
-            Last last) {
+    /** @param leaver called before each step, on the client's threads */
+    Decommission(String name, GroupClient groupClient, Supplier<Leaver> leaver, Duration patience, Last last) {
         this.name = name;
         this.groupClient = groupClient;
-        this.membership = membership;
         this.leaver = leaver;
         this.last = last;
         group = new GroupAdmin(groupClient.within(ANSWER));
         Duration half = patience.dividedBy(2);
-        Duration enough = half.compareTo(GONE_AFTER) < 0 ? half : GONE_AFTER;
-        silence = new Silence(enough);
-        declaredNanos = groupClient.timing().nowNanos() + enough.toNanos();
+        silence = new Silence(half.compareTo(GONE_AFTER) < 0 ? half : GONE_AFTER);
         untilNanos = groupClient.timing().nowNanos() + patience.toNanos();
     }
 
@@ -119,7 +103,7 @@ public final class Decommission {
             }
             Step step = DecommissionPlan.next(
                     status,
-                    leaver(status),
+                    leaver.get(),
                     silence.gone(status, groupClient.timing().nowNanos()));
             String leader = step.deed() == Deed.ASK ? endpointOf(step.replica(), status) : "";
             if (endpoint.isEmpty() && !leader.isEmpty()) {
@@ -128,22 +112,6 @@ public final class Decommission {
                 take(step, status);
             }
         });
-    }
-
-    /**
-     * Every node of the cluster gets a replica of the store, but only some get one of another
-     * group. A member that has said nothing may use the store already, or never start consensus.
-     */
-    private Leaver leaver(GroupStatus status) {
-        if (!name.equals(Coordination.STORE)) {
-            return leaver.apply(Set.of());
-        }
-        Fleet fleet = Fleet.of(membership.view());
-        Set<Long> live = new TreeSet<>(fleet.expected(status.clusterId()));
-        if (!fleet.undeclared().isEmpty() && groupClient.timing().nowNanos() - declaredNanos < 0) {
-            live.add(0L);
-        }
-        return leaver.apply(live);
     }
 
     private static String endpointOf(long replica, GroupStatus status) {
@@ -177,7 +145,7 @@ public final class Decommission {
     }
 
     private void ifSafe(Step step, GroupStatus status, Supplier<CompletionStage<?>> change) {
-        List<ReplicaStatus> voters = DecommissionPlan.votersAfter(status, leaver(status), step);
+        List<ReplicaStatus> voters = DecommissionPlan.votersAfter(status, leaver.get(), step);
         Set<Long> answered = ConcurrentHashMap.newKeySet();
         answered.add(status.replica());
         CompletableFuture<?>[] asked = voters.stream()

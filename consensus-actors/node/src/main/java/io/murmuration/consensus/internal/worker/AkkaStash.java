@@ -266,6 +266,14 @@ final class AkkaStash {
         return isWriteState(state(behavior));
     }
 
+    /**
+     * Returns whether a persistent actor goes on to write or recover. A backoff does not count, as
+     * its supervisor keeps that outside of the behavior.
+     */
+    static boolean beginsToWait(Behavior<?> before, Behavior<?> next) {
+        return isPersistent(before) && wouldTake(next) && !isInBackoff(next);
+    }
+
     @SuppressWarnings("ReferenceEquality") // Akka compares behaviors by identity.
     static boolean isInSameState(Behavior<?> one, Behavior<?> other) {
         return innermost(one) == innermost(other);

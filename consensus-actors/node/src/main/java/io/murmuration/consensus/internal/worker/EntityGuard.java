@@ -106,8 +106,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     /** Looks whether the stored message was stashed, once its persistent actor has written. */
     private @Nullable Runnable afterWrite;
 
-    /** The write that an element has begun within an unstashing to {@code same}; else null. */
-    private @Nullable Behavior<Object> nestedWrite;
+    /**
+     * The stop, write or recovery that an element has begun within an unstashing to {@code same};
+     * else null. The handler around it may drop this result, as that of a persistent actor must.
+     */
+    private @Nullable Behavior<Object> nested;
 
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
@@ -280,12 +283,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /** Confirms the stored messages that have left a stash. */
-    private Behavior<Object> checkStashed(TypedActorContext<Object> context, Behavior<Object> next) {
-        if (nestedWrite != null && !AkkaStash.isInSameState(nestedWrite, next)) {
-            // The actor would ignore the end of that write, and use its sequence number again.
-            throw new IllegalStateException("a persistent actor has written within the unstashAll of a StashBuffer:"
-                    + " use Effect().stash(), or unstash in the thenRun of a write");
-        }
+    private Behavior<Object> checkStashed(TypedActorContext<Object> context, Behavior<Object> result) {
+        Behavior<Object> next = withNested(result);
         StashedMessages waiting = stashed;
         Loss loss = waiting == null ? null : lossOf(next);
         if (loss != null) {
@@ -297,6 +296,18 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             stashed = waiting.isEmpty() && stored == null ? null : waiting;
         }
         return next;
+    }
+
+    private Behavior<Object> withNested(Behavior<Object> result) {
+        if (nested == null || AkkaStash.isInSameState(nested, result)) {
+            return result;
+        } else if (!Behavior.isAlive(nested)) {
+            // Akka has dropped the rest of the stash, which would count as handled.
+            return nested;
+        }
+        // The actor would use the sequence number of that write again, or keep a recovery permit.
+        throw new IllegalStateException("a persistent actor has written or restarted within the unstashAll of a"
+                + " StashBuffer: use Effect().stash(), or unstash in the thenRun of a write");
     }
 
     private void failStashed(TypedActorContext<Object> context, String why) {
@@ -361,7 +372,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        return resume(context, AkkaStash.without(this, guard(context, message, target)));
+        Behavior<Object> before = context.asScala().currentBehavior();
+        Behavior<Object> next = guard(context, message, target);
+        if (thread != null && (!Behavior.isAlive(next) || AkkaStash.beginsToWait(before, next))) {
+            nested = next;
+        }
+        return resume(context, AkkaStash.without(this, next));
     }
 
     private Behavior<Object> guard(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
@@ -382,12 +398,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             // Unstashing to same enters the actor again, and those messages have had their turn.
             Object due = outer == null
                     ? due(message, current)
-                    : defers(message, Objects.requireNonNullElse(nestedWrite, current), null) ? null : message;
+                    : defers(message, Objects.requireNonNullElse(nested, current), null) ? null : message;
             Behavior<Object> next =
                     due == null ? Behaviors.same() : checkStashed(context, receive(context, due, target));
-            if (outer != null && AkkaStash.isPersistent(current) && AkkaStash.isWriting(next)) {
-                nestedWrite = next;
-            }
             if (message == Resume.INSTANCE && due != null && Behavior.isUnhandled(next)) {
                 context.asScala().onUnhandled(due);
                 return Behaviors.same();
@@ -405,7 +418,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private @Nullable Thread enter() {
         Thread outer = thread;
         thread = Thread.currentThread();
-        nestedWrite = outer == null ? null : nestedWrite;
+        nested = outer == null ? null : nested;
         if (outer == null && stashed != null) {
             stashed.begins();
         }
@@ -587,7 +600,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             }
             boolean goesOn = next == Behaviors.same()
                     && !holds()
-                    && nestedWrite == null
+                    && nested == null
                     && count < TURN
                     && run.region.nowNanos() - begunNanos < TURN_NANOS;
             boolean wasRestarted = restarts != null && AkkaStash.hasRestarted(restarts, before);

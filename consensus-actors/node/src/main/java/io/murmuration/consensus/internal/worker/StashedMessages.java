@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -242,6 +243,9 @@ final class StashedMessages {
     /** Since when the actor can take no message; null if it can. A timer reads this. */
     private volatile @Nullable Long blockedNanos;
 
+    /** How often its journal has failed. The actor's thread writes this, and a timer reads it. */
+    private final AtomicInteger outages = new AtomicInteger();
+
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
         restarts = AkkaStash.restartsOf(behavior);
@@ -335,9 +339,11 @@ final class StashedMessages {
     private CompletionStage<?> await(Waiting waiting) {
         CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
         waiting.delivery = delivery;
+        int outagesBefore = outages.get();
         run.region.timing().after(PATIENCE, () -> {
             Long since = blockedNanos;
-            boolean isExcused = since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2;
+            boolean isExcused = outages.get() != outagesBefore
+                    || (since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2);
             fail(delivery, isExcused ? BLOCKED : KEPT, isExcused);
         });
         return delivery.thenCompose(work -> work.thenApply(done -> true));
@@ -486,6 +492,7 @@ final class StashedMessages {
 
     /** An outage of the journal is not the fault of those that wait. */
     void excuse() {
+        outages.incrementAndGet();
         all.forEach(each -> each.isExcused = true);
     }
 
