@@ -252,6 +252,11 @@ public final class Arbitration implements Permit {
         return phase == Phase.SERVING && rivals.disputed() != 0;
     }
 
+    /** Returns whether it shows a newcomer that it has replaced another live cluster. */
+    public boolean succeeds() {
+        return phase == Phase.SERVING && !ArbiterMark.usesArbiter(mark()) && rivals.seesReplaced(seen.fleet());
+    }
+
     private boolean hadRecord() {
         return ownership.hadRecord(note);
     }

@@ -7,6 +7,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.State;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.membership.member.Address;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,7 @@ public final class Continuity {
         List<Instance> others = fleet.instances().stream()
                 .filter(each -> each.member().isLive() && !each.name().equals(fleet.self()))
                 .toList();
-        String open = has(others, cluster, Certainty.SURE) ? "" : whyOpen(cluster, fleet, others, true);
+        String open = has(others, cluster, Certainty::isSure) ? "" : whyOpen(cluster, fleet, others, true);
         if (open.isEmpty()) {
             sure = cluster;
             seeds = null;
@@ -74,7 +75,7 @@ public final class Continuity {
             return 0;
         }
         boolean hasWaited = isAwaited && nowNanos - since >= PATIENCE_NANOS;
-        if (has(others, cluster, Certainty.PRESUMING)
+        if (has(others, cluster, Certainty.PRESUMING::equals)
                 || (hasWaited && whyOpen(cluster, fleet, others, false).isEmpty())) {
             presumed = cluster;
         }
@@ -97,19 +98,19 @@ public final class Continuity {
         return rivals.stream()
                 .filter(each -> each.advertisement().isTransient()
                         && each.advertisement().replicaId() != 0
-                        && each.advertisement().certainty() == Certainty.SURE
+                        && each.advertisement().certainty().isSure()
                         && (presumed != cluster || seeds != null))
                 .mapToLong(each -> each.advertisement().clusterId())
                 .findFirst()
                 .orElse(0);
     }
 
-    private static boolean has(List<Instance> members, long cluster, Certainty certainty) {
+    private static boolean has(List<Instance> members, long cluster, Predicate<Certainty> certainty) {
         return members.stream()
                 .map(Instance::advertisement)
                 .anyMatch(said -> said.state() == State.INITIALISED
                         && said.clusterId() == cluster
-                        && said.certainty() == certainty);
+                        && certainty.test(said.certainty()));
     }
 
     /** A node that has entered this cluster founds no other, but an empty one may be doing so. */

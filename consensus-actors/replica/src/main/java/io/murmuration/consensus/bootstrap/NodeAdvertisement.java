@@ -109,12 +109,18 @@ public record NodeAdvertisement(
         /** Its cluster has begun to serve while seeds were silent. */
         PRESUMING("p"),
         /** It waits. */
-        UNSURE("q");
+        UNSURE("q"),
+        /** Its arbiter is away, and had replaced the cluster of another live member. */
+        SUCCEEDING("s");
 
         private final String letter;
 
         Certainty(String letter) {
             this.letter = letter;
+        }
+
+        boolean isSure() {
+            return this == SURE || this == SUCCEEDING;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.bootstrap;
 
 import io.murmuration.consensus.bootstrap.Fleet.Instance;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Certainty;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rivals {
 
-    /** A member that is suspected or dead may only pause or restart. */
+    /** A member that is suspected, dead or gone may only pause or restart. */
     private static final long RETURN_NANOS = 30 * RecordCalls.SECOND;
 
     private final int place;
@@ -33,6 +34,9 @@ final class Rivals {
 
     private List<Instance> disputing = List.of();
 
+    /** The clusters before its own, as the record had them when it was last there. */
+    private List<Long> replaced = List.of();
+
     /** The last member that has kept this node from founding a cluster, and when. */
     private @Nullable Instance inWay;
 
@@ -50,6 +54,9 @@ final class Rivals {
         disputing =
                 others.stream().filter(each -> each.advertisement().disputes()).toList();
         ClusterRecord record = calls.record();
+        if (record != null) {
+            replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
+        }
         List<Long> unexplained = others.stream()
                 .filter(each -> disputing.contains(each) || record == null || !record.isOver(clusterOf(each)))
                 .map(Rivals::clusterOf)
@@ -112,6 +119,10 @@ final class Rivals {
         return disputed;
     }
 
+    boolean seesReplaced(Fleet fleet) {
+        return replaced.stream().anyMatch(cluster -> isRunning(cluster, fleet));
+    }
+
     /**
      * Returns whether a node without a cluster may join this one. Its own arbiter may be the wrong
      * one, so it joins any cluster of its deployment that has not run beside that of its record.
@@ -119,16 +130,34 @@ final class Rivals {
     boolean mayJoin(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         ClusterRecord record = calls.record();
         if (record == null) {
-            // The handover in an outage must not depend on complete seeds.
-            return calls.isKnown()
-                    || (!calls.problem().isEmpty()
-                            && (mayBeOwn(cluster, fleet, seeds) || !isElsewhere(cluster, fleet)));
+            int rank = rankWithoutRecord(cluster, fleet, seeds);
+            return rank > 0
+                    && fleet.instances().stream()
+                            .map(Rivals::clusterOf)
+                            .distinct()
+                            .filter(other -> other != 0 && isRunning(other, fleet))
+                            .allMatch(other -> rankWithoutRecord(other, fleet, seeds) <= rank);
         } else if (record.isOver(cluster) || record.cluster == cluster) {
             return !record.isOver(cluster);
         }
         return record.rival != cluster
                 && (record.isOver(record.cluster) || !isRunning(record.cluster, fleet))
                 && mayBeOwn(cluster, fleet, seeds);
+    }
+
+    /**
+     * The handover in an outage must depend neither on complete seeds nor on the end of a trial or
+     * a replaced instance. Returns 0 for a cluster that it must not join, and more for a better one.
+     */
+    private int rankWithoutRecord(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
+        boolean isListed = mayBeOwn(cluster, fleet, seeds);
+        if (!calls.isKnown() && (calls.problem().isEmpty() || (!isListed && isElsewhere(cluster, fleet)))) {
+            return 0;
+        }
+        boolean succeeds = fleet.instances().stream()
+                .filter(each -> clusterOf(each) == cluster && each.member().isLive())
+                .anyMatch(each -> each.advertisement().certainty() == Certainty.SUCCEEDING);
+        return (isListed ? 3 : 1) + (succeeds ? 1 : 0);
     }
 
     /**
@@ -151,23 +180,13 @@ final class Rivals {
             }
         }
         Instance last = inWay;
-        if (last == null || record == null || now - inWayNanos >= RETURN_NANOS || hasGone(last, fleet, record)) {
+        if (last == null || record == null || now - inWayNanos >= RETURN_NANOS || record.isOver(clusterOf(last))) {
             return "";
         }
         return "this node waits, as " + runs(last) + ", which its record does not name. If that is a trial, or has"
                 + " begun without its volume, stop its instances. Otherwise mount the volume of this node"
-                + (record.rival == clusterOf(last) ? "" : ", or list those instances in its seeds");
-    }
-
-    private static boolean hasGone(Instance member, Fleet fleet, ClusterRecord record) {
-        long cluster = clusterOf(member);
-        return record.isOver(cluster)
-                || fleet.hasEnded(cluster)
-                || fleet.instances().stream()
-                        .anyMatch(each ->
-                                each.member().id().equals(member.member().id())
-                                        && each.member().state() == MemberState.LEFT
-                                        && !isRunning(cluster, fleet));
+                + (record.rival == clusterOf(last) ? "" : ", or list those instances in its seeds")
+                + ". It goes on 30 s after they have stopped";
     }
 
     private static boolean mayBeOwn(long cluster, Fleet fleet, @Nullable List<Address> seeds) {

@@ -140,6 +140,10 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return core.disputes();
     }
 
+    boolean succeeds() {
+        return core.succeeds();
+    }
+
     boolean canSave() {
         return core.hasWorked() && store != null && store.lastIndex() > 0;
     }

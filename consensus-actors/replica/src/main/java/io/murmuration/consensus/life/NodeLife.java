@@ -679,8 +679,11 @@ public final class NodeLife {
                 : given.withoutReplica();
         boolean needsCertainty = lacksRecord() && given.state() == NodeAdvertisement.State.INITIALISED;
         boolean hasRival = disputes || (generations != null && generations.disputes());
+        // The text has no room for the letters of both.
+        Certainty sure =
+                !hasRival && generations != null && generations.succeeds() ? Certainty.SUCCEEDING : Certainty.SURE;
         shown = shown.at(stage == Stage.STAYING && isUnfit() ? Stage.UNFIT : stage)
-                .with(needsCertainty ? continuity.certaintyOf(given.clusterId()) : Certainty.SURE)
+                .with(needsCertainty ? continuity.certaintyOf(given.clusterId()) : sure)
                 .disputing(hasRival && given.state() == NodeAdvertisement.State.INITIALISED)
                 .withArbiterMark(generations == null ? 0 : generations.mark());
         if (!shown.equals(advertised)) {

@@ -94,16 +94,15 @@ class RivalsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SUSPECT, true", "DEAD, true", "LEFT, false"})
-    void aNewcomerWaitsAWhileForARivalThatMayReturn(MemberState later, boolean waits) {
+    @CsvSource({"SUSPECT", "DEAD", "LEFT"})
+    void aNewcomerWaitsAWhileForARivalThatMayReturn(MemberState later) {
         record.rival = UNKNOWN;
         renew();
         rivals.whyNotFound(new Fleet("a", List.of(member(UNKNOWN, false))), seeds, now);
         state = later;
         Fleet fleet = new Fleet("a", List.of(member(UNKNOWN, false)));
 
-        assertThat(rivals.whyNotFound(fleet, seeds, now + 29 * SECOND).contains("b runs cluster c2"))
-                .isEqualTo(waits);
+        assertThat(rivals.whyNotFound(fleet, seeds, now + 29 * SECOND)).contains("b runs cluster c2");
         assertThat(rivals.whyNotFound(fleet, seeds, now + 30 * SECOND)).isEmpty();
     }
 

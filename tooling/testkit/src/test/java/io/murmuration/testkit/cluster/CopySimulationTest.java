@@ -95,6 +95,49 @@ class CopySimulationTest {
         }
     }
 
+    /**
+     * A replaced instance thaws in an outage, in which the real one hands over to a newcomer. That
+     * must take the real cluster, whatever the platform lists and stops first.
+     */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aReplacedInstanceDoesNotTakeTheHeirInAnOutage(long seed) throws IOException {
+        random = new SplittableRandom(seed);
+        setting = "arbiter.url";
+        boolean isListed = seed % 2 == 0;
+        story = "seed " + seed + (isListed ? ", listed" : "");
+        Files.createDirectory(top.resolve("volume"));
+        mount("volume");
+        platform = new Platform("transient = on\nexpect = 1\nbackup.every = 1 h\n" + folder("mount"));
+        try (Platform _ = platform) {
+            Instance former = platform.start(1).getFirst();
+            platform.pass(Duration.ofSeconds(random.nextInt(20)));
+            former.process.pause();
+            platform.listed.clear();
+            Instance successor = platform.start(1).getFirst();
+            platform.await(successor.coordination.kv().put("since the claim", "real"));
+            acknowledged.add("since the claim");
+
+            // A mount point that is empty, or a path that fails.
+            if (random.nextBoolean()) {
+                Files.createDirectory(top.resolve("outage"));
+            } else {
+                Files.createFile(top.resolve("outage"));
+            }
+            mount("outage");
+            former.process.resume();
+            platform.pass(MEETING);
+            list(isListed ? List.of(former) : List.of());
+            real = platform.launch(1, "");
+            platform.pass(Duration.ofSeconds(2 + random.nextInt(15)));
+            platform.stop(random.nextInt(3) == 0 ? List.of(former, successor) : List.of(successor));
+            mount("volume");
+            platform.pass(MEETING);
+
+            judgeRealStore();
+        }
+    }
+
     private <T> T any(T[] values) {
         return any(List.of(values));
     }
