@@ -119,7 +119,12 @@ final class ChatNode {
      * replica.
      */
     private static CompletionStage<Done> decommission(ActorSystem<?> system) {
-        return Coordination.get(system).decommission(DECOMMISSION).handle((done, failure) -> Done.getInstance());
+        return Coordination.get(system).decommission(DECOMMISSION).handle((done, failure) -> {
+            if (failure != null) {
+                system.log().warn("this node leaves without handing its replica over: reason={}", failure.getMessage());
+            }
+            return Done.getInstance();
+        });
     }
 
     private static CompletionStage<Done> flush(ActorSystem<ChatActor.Command> system) {

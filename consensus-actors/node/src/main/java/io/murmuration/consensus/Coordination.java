@@ -918,15 +918,13 @@ public final class Coordination implements Extension {
      * place. If too many of them leave, no majority is left.
      *
      * @param patience how long to try
-     * @return completed when the replicas are removed, or at once if there is no other node; fails
-     *     with {@link io.murmuration.consensus.api.CoordinationException}, which says what prevents
+     * @return completed when the replicas are removed, or if there is no other node; fails with
+     *     {@link io.murmuration.consensus.api.CoordinationException}, which says what prevents
      *     it
      */
     public CompletionStage<Void> decommission(Duration patience) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        // A longer time would overflow a deadline in nanoseconds.
-        Duration longest = Duration.ofDays(365);
-        node.tell(new Decommission.Request(patience.compareTo(longest) < 0 ? patience : longest, true, done));
+        Decommission.afterGossip(system, patience, left -> node.tell(new Decommission.Request(left, true, done)));
         return untilTerminated(done);
     }
 

@@ -147,6 +147,15 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
         return replicas;
     }
 
+    /** Returns whether only undeclared members could take the place of this one. */
+    public boolean hasOnlyUndeclared() {
+        return undeclared.stream().anyMatch(each -> !each.name().equals(self))
+                && instances.stream()
+                        .noneMatch(each -> each.member().isLive()
+                                && each.stage() == Stage.STAYING
+                                && !each.name().equals(self));
+    }
+
     /** Returns whether no live member has a replica of that cluster, and none is expected back. */
     public boolean isDeserted(long cluster) {
         return !hasReplicaOf(cluster)

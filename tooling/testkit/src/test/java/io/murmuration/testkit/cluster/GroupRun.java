@@ -8,6 +8,7 @@ import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.membership.Membership;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -615,6 +616,35 @@ class GroupRun {
         }
         platform.await("the last one reads the group", () -> reads(stays));
         assertThat(acknowledged).as("acknowledged writes").isPositive();
+        giveWayToNewcomer(stays);
+    }
+
+    /** The last node knows only that another member has joined, which starts consensus soon. */
+    private void giveWayToNewcomer(Instance last) {
+        platform.startsConsensus = false;
+        Instance next = platform.launch(1, "").getFirst();
+        note("decommission beside a newcomer", List.of(last, next));
+        Membership seen = Membership.get(last.process.system());
+        platform.awaitExactly(() -> seen.view().member(next.name()).isPresent());
+        boolean isEarly = random.nextBoolean();
+        if (isEarly) {
+            next.coordination.start();
+            run(next);
+            platform.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(9))));
+        }
+        CompletionStage<Void> done = last.coordination.decommission(Duration.ofSeconds(6));
+        if (!isEarly) {
+            platform.pass(Duration.ofMillis(random.nextInt(1_000)));
+            next.coordination.start();
+            run(next);
+        }
+        if (answer(done.thenApply(none -> true)) == null) {
+            // The newcomer had no replica of the group yet.
+            platform.await("it is decommissioned", () -> decommissions(last));
+        }
+        platform.crash(List.of(last));
+        platform.await("the newcomer reads the group", () -> reads(next));
+        platform.await(next.coordination.kv().put("a", "1"));
     }
 
     /** The leader has not missed the crashed one yet. */

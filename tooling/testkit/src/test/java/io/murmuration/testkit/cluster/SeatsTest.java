@@ -85,14 +85,37 @@ class SeatsTest {
                 platform.await(done);
                 platform.crash(List.of(first));
 
-                CompletionStage<String> read = next.coordination
-                        .kv()
-                        .get("a")
-                        .thenApply(found -> found.orElseThrow().value().utf8())
-                        .exceptionally(Throwable::getMessage);
-                assertThat(platform.await(read)).as("after %d ms", millis).isEqualTo("kept");
+                assertThat(read(platform, next)).as("after %d ms", millis).isEqualTo("kept");
             }
         }
+    }
+
+    /** Gossip has not told the voter yet that the member has started consensus. */
+    @Test
+    void theOnlyTransientVoterHandsOverToAMemberThatHasJustWritten() {
+        for (int millis : new int[] {0, 30, 60, 90, 120, 150, 180}) {
+            try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+                Platform.Instance first = platform.start(1).getFirst();
+                platform.startsConsensus = false;
+                Platform.Instance next = platform.launch(1, "").getFirst();
+                platform.await(next.joined);
+                platform.pass(Duration.ofSeconds(5).plusMillis(millis));
+                next.coordination.start();
+                platform.await(next.coordination.kv().put("a", "kept"));
+
+                platform.stop(List.of(first));
+
+                assertThat(read(platform, next)).as("after %d ms", millis).isEqualTo("kept");
+            }
+        }
+    }
+
+    private static String read(Platform platform, Platform.Instance instance) {
+        return platform.await(instance.coordination
+                .kv()
+                .get("a")
+                .thenApply(found -> found.orElseThrow().value().utf8())
+                .exceptionally(Throwable::getMessage));
     }
 
     @Test

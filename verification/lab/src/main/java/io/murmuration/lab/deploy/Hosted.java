@@ -295,8 +295,11 @@ final class Hosted implements LocalReplicas {
             }
             endsCluster = isFinal;
             arbiter.save(backup.fromStart(), isFinal, stored -> {
-                if (stored != null && !isFinal && !stored.isAstray()) {
-                    node.world.judge.leftLog(cluster, end);
+                if (stored != null && !isFinal) {
+                    node.isLastAstray = stored.isAstray();
+                    if (!stored.isAstray()) {
+                        node.world.judge.leftLog(cluster, end);
+                    }
                 }
                 then.accept(stored);
             });

@@ -15,7 +15,7 @@ public enum Invariant implements Guarantee {
     MOUNT_POINT_LEFT("no instance writes a record under the mount point of a volume that is away, or fills it up"),
     STORE_OUTLASTS_MOUNT("no instance leaves the current cluster for a record under the mount point"),
     BACKUP_FIRST("the last backup of a node waits for no log to close, whose disk may hang"),
-    FINAL_BACKUP_REPEATED("the last voter waits for an arbiter that is away as long as it would for an heir"),
+    FINAL_BACKUP_REPEATED("a voter waits with its last backup for an arbiter that is away as long as for an heir"),
     HEIR_CAN_SAVE("an instance that stops leaves a backup or its files, unless another has reached the arbiter since"),
     LOG_KEPT("a cluster from a backup has all of the log of each voter that has left a backup"),
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),

@@ -69,6 +69,9 @@ final class Node extends Host implements NodeProcess {
     /** Whether it has given its replica up as it stops, without the backup that it could write. */
     boolean needsHeir;
 
+    /** Whether the backup that it has left without a handover lies under the mount point. */
+    boolean isLastAstray;
+
     private long stopNanos;
 
     Node(Deployment world, Pod pod, SplittableRandom random) {
@@ -211,6 +214,9 @@ final class Node extends Host implements NodeProcess {
     private void end() {
         life.stop();
         life.end(bytes -> {}, () -> {}, () -> {
+            Invariant.FINAL_BACKUP_REPEATED.require(
+                    !isLastAstray || world.nowNanos() - stopNanos >= patienceNanos * 9 / 10 - SECOND,
+                    () -> this + " has left its last backup under the mount point early");
             world.judge.closes(pod);
             if (advertised != null) {
                 gossip.publish(advertised, MemberState.LEFT);

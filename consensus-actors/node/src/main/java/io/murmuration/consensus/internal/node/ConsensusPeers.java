@@ -1,11 +1,13 @@
 package io.murmuration.consensus.internal.node;
 
+import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Member;
@@ -94,6 +96,11 @@ final class ConsensusPeers {
                 .map(Fleet.Instance::advertisement)
                 .forEach(said -> endpoints.put(said.replicaId(), said.endpoint()));
         return Collections.unmodifiableMap(endpoints);
+    }
+
+    /** Returns {@link Fleet#expected} of the latest view, on any thread. */
+    static Set<Long> expected(ActorSystem<?> system, long clusterId) {
+        return Fleet.of(Membership.get(system).view()).expected(clusterId);
     }
 
     /** Returns the processes whose data directories are locked by their successors. */

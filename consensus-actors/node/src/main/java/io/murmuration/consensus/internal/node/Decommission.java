@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
@@ -9,16 +10,20 @@ import io.murmuration.consensus.autopilot.DecommissionPlan.Ending;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Silence;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.membership.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +44,9 @@ public final class Decommission {
 
     /** Whether the last live replica of the group may go, and the error if it must stay. */
     record Last(Ending ending, String refusal) {}
+
+    /** A longer patience would overflow a deadline in nanoseconds. */
+    private static final Duration LONGEST = Duration.ofDays(365);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -65,9 +73,32 @@ public final class Decommission {
         this.leaver = leaver;
         this.last = last;
         group = new GroupAdmin(groupClient.within(ANSWER));
-        Duration half = patience.dividedBy(2);
-        silence = new Silence(half.compareTo(GONE_AFTER) < 0 ? half : GONE_AFTER);
+        silence = new Silence(goneAfter(patience));
         untilNanos = groupClient.timing().nowNanos() + patience.toNanos();
+    }
+
+    private static Duration goneAfter(Duration patience) {
+        Duration half = patience.dividedBy(2);
+        return half.compareTo(GONE_AFTER) < 0 ? half : GONE_AFTER;
+    }
+
+    /**
+     * Passes on what is left of the patience when the node knows whether it is the last one. A
+     * member that has said nothing yet may use the store already, or never start consensus.
+     */
+    public static void afterGossip(ActorSystem<?> system, Duration patience, Consumer<Duration> then) {
+        afterGossip(system, goneAfter(patience), patience.compareTo(LONGEST) < 0 ? patience : LONGEST, then);
+    }
+
+    private static void afterGossip(ActorSystem<?> system, Duration most, Duration patience, Consumer<Duration> then) {
+        if (most.compareTo(PAUSE) >= 0
+                && Fleet.of(Membership.get(system).view()).hasOnlyUndeclared()) {
+            Timing.of(system)
+                    .forCallbacks()
+                    .after(PAUSE, () -> afterGossip(system, most.minus(PAUSE), patience.minus(PAUSE), then));
+        } else {
+            then.accept(patience);
+        }
     }
 
     /**

@@ -18,7 +18,6 @@ import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Ending;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.bootstrap.Acceptance;
-import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
@@ -58,7 +57,6 @@ import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.watch.WatchHub;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
-import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipEvent;
@@ -69,6 +67,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -472,22 +471,23 @@ final class ReplicaHost {
     private boolean mayEndGroups(Decommission.Request request) {
         HostedReplica store = hosted(Coordination.STORE);
         // Nodes that are away may return, and those that are joining are not in the store yet.
-        Fleet fleet = Fleet.of(Membership.get(context.getSystem()).view());
         boolean isAlone = store != null
                 && store.addresses.size() == 1
-                && fleet.expected(clusterId).stream().allMatch(each -> each == replicaId);
+                && Set.of(replicaId).containsAll(ConsensusPeers.expected(context.getSystem(), clusterId));
         return request.lastMayGo() && (isAlone || settings.isTransient() || directory.isInHeap());
     }
 
     private Decommission decommission(String group, long replica, Decommission.Request request) {
+        // Every node of the cluster gets a replica of the store, but only some get one of a group.
         boolean isStore = group.equals(Coordination.STORE);
         Ending withData = isStore && request.lastMayGo() ? Ending.IF_NONE_IS_AWAY : Ending.REFUSED;
         boolean forgetful = directory.isInHeap();
         return new Decommission(
                 group,
                 calls(group),
-                Membership.get(context.getSystem()),
-                live -> new Leaver(replica, forgetful, live, isStore ? List.of() : nodesOfStore),
+                () -> isStore
+                        ? new Leaver(replica, forgetful, ConsensusPeers.expected(context.getSystem(), clusterId))
+                        : new Leaver(replica, forgetful, Set.of(), nodesOfStore),
                 request.patience(),
                 new Decommission.Last(
                         mayEndGroups(request) ? Ending.ALLOWED : withData,
