@@ -20,6 +20,7 @@ import io.murmuration.membership.member.Tags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -63,6 +64,8 @@ class StashSimulationTest {
         RESUMES_PERSISTENT,
         /** A persistent actor puts a copy into a stash of its own, after a write. */
         STASHES_AFTER_WRITE,
+        /** It empties a stash of its own in a handler, which drops the result of a restart. */
+        UNSTASHES_IN_HANDLER,
         /** A plain stash goes to a persistent actor that has yet to recover. */
         LOADS_PERSISTENT,
         /** It goes to a supervisor that waits after an exception. */
@@ -153,7 +156,8 @@ class StashSimulationTest {
             this.random = random;
             shape = any(Shape.values());
             isSupervised = random.nextBoolean();
-            isIntercepted = random.nextBoolean() && shape != Shape.UNSTASHES_TO_SAME;
+            isIntercepted =
+                    random.nextBoolean() && shape != Shape.UNSTASHES_TO_SAME && shape != Shape.UNSTASHES_IN_HANDLER;
             throwsLeft = random.nextBoolean() ? 0 : 2;
         }
 
@@ -366,6 +370,9 @@ class StashSimulationTest {
                                     .onFailure(SupervisorStrategy.restart()));
                 case PERSISTENT -> new Persistent(entity, null);
                 case STASHES_AFTER_WRITE -> Behaviors.withStash(100, stash -> new Persistent(entity, stash));
+                case UNSTASHES_IN_HANDLER ->
+                    Behaviors.<String>supervise(Behaviors.withStash(100, stash -> new Persistent(entity, stash)))
+                            .onFailure(SupervisorStrategy.restart());
                 case RESUMES_PERSISTENT ->
                     Behaviors.<String>supervise(new Persistent(entity, null))
                             .onFailure(IllegalStateException.class, SupervisorStrategy.resume());
@@ -446,6 +453,8 @@ class StashSimulationTest {
                     Letter letter = admit(message);
                     if (letter == null) {
                         return Effect().none();
+                    } else if (shape == Shape.UNSTASHES_IN_HANDLER) {
+                        return Effect().none().thenRun(() -> withoutWrite(letter, Objects.requireNonNull(own)));
                     } else if (!isOpen && letter.turn == Turn.STASHED) {
                         note("stashes " + message);
                         return own == null
@@ -461,6 +470,19 @@ class StashSimulationTest {
                             ? effect.thenRun(this::emptyOwn).thenUnstashAll()
                             : effect;
                 };
+            }
+
+            private void withoutWrite(Letter letter, StashBuffer<String> stash) {
+                if (!isOpen && letter.turn == Turn.STASHED) {
+                    note("stashes " + letter.number);
+                    stash.stash(Integer.toString(letter.number));
+                    return;
+                }
+                handle(entity, letter);
+                if (letter.turn == Turn.OPENS) {
+                    isOpen = true;
+                    Guards.unstashAll(stash, Behaviors.same());
+                }
             }
 
             private void emptyOwn() {
