@@ -3,6 +3,7 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.Terminated;
@@ -79,9 +80,13 @@ class AfterWriteTest {
 
     private record Parts(Optional<Outbox> outbox) {}
 
+    private static final BackoffSupervisorStrategy BACKOFF =
+            SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+
     private final List<Object> got = new ArrayList<>();
     private final List<WorkerEvent> events = new ArrayList<>();
     private UnaryOperator<Behavior<Object>> supervised = behavior -> behavior;
+    private boolean outlastsFailedWrites;
     private Cluster cluster;
     private EntityRef<Order> ann;
 
@@ -94,6 +99,17 @@ class AfterWriteTest {
 
         Clerk(EntityContext entity, ActorContext<Object> context, StashBuffer<Object> stash) {
             super(PersistenceId.ofUniqueId("clerk"));
+            this.entity = entity;
+            this.context = context;
+            parts = new Parts(Optional.of(new Outbox(stash)));
+        }
+
+        Clerk(
+                EntityContext entity,
+                ActorContext<Object> context,
+                StashBuffer<Object> stash,
+                BackoffSupervisorStrategy onPersistFailure) {
+            super(PersistenceId.ofUniqueId("clerk"), onPersistFailure);
             this.entity = entity;
             this.context = context;
             parts = new Parts(Optional.of(new Outbox(stash)));
@@ -191,7 +207,11 @@ class AfterWriteTest {
 
     private Behavior<Order> behavior(EntityContext entity) {
         return supervised
-                .apply(Behaviors.setup(context -> Behaviors.withStash(10, stash -> new Clerk(entity, context, stash))))
+                .apply(Behaviors.setup(context -> Behaviors.withStash(
+                        10,
+                        stash -> outlastsFailedWrites
+                                ? new Clerk(entity, context, stash, BACKOFF)
+                                : new Clerk(entity, context, stash))))
                 .narrow();
     }
 
@@ -221,7 +241,7 @@ class AfterWriteTest {
     private void supervise(String supervisor) {
         SupervisorStrategy strategy = switch (supervisor) {
             case "restart" -> SupervisorStrategy.restart();
-            case "backoff" -> SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+            case "backoff" -> BACKOFF;
             case "resume" -> SupervisorStrategy.resume();
             default -> SupervisorStrategy.stop();
         };
@@ -365,6 +385,7 @@ class AfterWriteTest {
 
     @Test
     void norDoesOneOfItsWritesAloneWhileAMessageIsInTheStash() {
+        outlastsFailedWrites = true;
         send(Order.COPY_WHEN_OPEN);
 
         for (int second = 0; second < 120; second += 3) {
