@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
- * Reminders pass it too, and one that waits for a retry, for its trial or for another release. The
- * item keeps its {@link Shortage}, and comes again by a trial that the store admits only with room.
+ * Reminders pass it too, and one that waits for a retry, its trial, its entity's journal or another
+ * release. The item keeps its {@link Shortage}, and comes again by a trial that the store admits
+ * only with room.
  *
  * <p>Pure and single-threaded; times are those of the wall clock.
  */
@@ -661,6 +662,9 @@ public final class Courier {
                 } else if (reason == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
                     visit.tooNew.add(item.name());
+                } else if (reason == Reason.MACHINE) {
+                    // It may be in a stash that only a reminder empties.
+                    visit.heldDepth = Pending.Source.DEEPEST;
                 }
                 postponeUntried(visit, ending.why(), nowMillis);
             }

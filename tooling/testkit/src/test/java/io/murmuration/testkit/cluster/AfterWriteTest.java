@@ -69,6 +69,12 @@ class AfterWriteTest {
         NOTE_LATER,
         UNSTASH,
         UNSTASH_AND_STOP,
+        UNSTASH_AND_WRITE,
+        /** Empties its own stash, and then that of its effects. */
+        UNSTASH_BOTH,
+        /** Waits in the stash of the effects, and then writes. The first write fails. */
+        FAIL_ONCE_WHEN_OPEN,
+        OPEN_BY_REMINDER,
         /** Waits for {@link #OPEN}, and then writes and stashes a new object. */
         COPY_WHEN_OPEN,
         REMIND,
@@ -87,6 +93,7 @@ class AfterWriteTest {
     private final List<WorkerEvent> events = new ArrayList<>();
     private UnaryOperator<Behavior<Object>> supervised = behavior -> behavior;
     private boolean outlastsFailedWrites;
+    private int writes;
     private Cluster cluster;
     private EntityRef<Order> ann;
 
@@ -184,6 +191,25 @@ class AfterWriteTest {
                     Guards.unstashAll(stash(), Behaviors.same());
                     yield Effect().none();
                 }
+                case UNSTASH_AND_WRITE -> {
+                    Guards.unstashAll(stash(), Behaviors.same());
+                    yield Effect().persist(1).thenRun(() -> got.add("written"));
+                }
+                case UNSTASH_BOTH -> {
+                    isOpen = true;
+                    yield Effect()
+                            .none()
+                            .thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()))
+                            .thenUnstashAll();
+                }
+                case FAIL_ONCE_WHEN_OPEN ->
+                    isOpen
+                            ? Effect()
+                                    .persist(writes++ == 0 ? StopSignalTest.FAILS : 1)
+                                    .thenRun(() -> got.add("written"))
+                            : Effect().stash();
+                case OPEN_BY_REMINDER ->
+                    Effect().none().thenRun(() -> entity.remind("r", Duration.ofSeconds(5), Order.OPEN));
                 case UNSTASH_AND_STOP ->
                     Effect()
                             .none()
@@ -349,6 +375,43 @@ class AfterWriteTest {
         assertThat(got).containsExactly(Order.NOTE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"STOP_LATER, none", "THROW_LATER, stop", "THROW_LATER, restart"})
+    void theWriteOfThatHandlerEnds(Order first, String supervisor) {
+        supervise(supervisor);
+        tell(first);
+        tell(Order.OPEN);
+
+        tell(Order.UNSTASH_AND_WRITE);
+
+        assertThat(got).endsWith(first, "written");
+        tell(Order.NOTE);
+        assertThat(got).endsWith(Order.NOTE);
+    }
+
+    @Test
+    void anExceptionWithoutASupervisorEndsThatHandlerAsInAkka() {
+        tell(Order.THROW_LATER);
+        tell(Order.OPEN);
+
+        tell(Order.UNSTASH_AND_WRITE);
+        tell(Order.NOTE_LATER);
+
+        assertThat(got).as("the next life is closed").doesNotContain("written", "noted");
+    }
+
+    @Test
+    void aMessageWhoseWriteFailsAfterSuchAStopComesAgain() {
+        tell(Order.STOP_LATER);
+        send(Order.FAIL_ONCE_WHEN_OPEN);
+
+        tell(Order.UNSTASH_BOTH);
+        pass(12);
+        tell(Order.OPEN);
+
+        assertThat(got).containsOnlyOnce("written");
+    }
+
     @Test
     void aHandlerEmptiesItsStashBeforeItStops() {
         tell(Order.HOARD);
@@ -394,6 +457,20 @@ class AfterWriteTest {
         }
 
         assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void aReminderPassesAMessageThatWaitsForTheJournal() {
+        outlastsFailedWrites = true;
+        tell(Order.OPEN_BY_REMINDER);
+        send(Order.COPY_WHEN_OPEN);
+
+        for (int second = 0; second < 15; second += 3) {
+            tell(Order.FAILED_WRITE);
+            pass(2);
+        }
+
+        assertThat(got).contains(Order.OPEN);
     }
 
     @ParameterizedTest

@@ -61,6 +61,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     private static final Loss LEFT_IN_STASH =
             Loss.unknown(Reason.UNAVAILABLE, "its actor has stopped with it in a stash");
 
+    private static final String WITHIN_UNSTASHING =
+            " within the unstashAll of a StashBuffer: use Effect().stash(), or unstash in the thenRun of a write";
+
     /** The limits of the messages that follow each other without the mailbox. */
     private static final int TURN = 32;
 
@@ -111,6 +114,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
      * else null. The handler around it may drop this result, as that of a persistent actor must.
      */
     private @Nullable Behavior<Object> nested;
+
+    private boolean hasDroppedRestart;
 
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
@@ -283,8 +288,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /** Confirms the stored messages that have left a stash. */
-    private Behavior<Object> checkStashed(TypedActorContext<Object> context, Behavior<Object> result) {
-        Behavior<Object> next = withNested(result);
+    private Behavior<Object> checkStashed(TypedActorContext<Object> context, Behavior<Object> next) {
+        checkNested(context, next);
         StashedMessages waiting = stashed;
         Loss loss = waiting == null ? null : lossOf(next);
         if (loss != null) {
@@ -298,16 +303,26 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         return next;
     }
 
-    private Behavior<Object> withNested(Behavior<Object> result) {
-        if (nested == null || AkkaStash.isInSameState(nested, result)) {
-            return result;
-        } else if (!Behavior.isAlive(nested)) {
-            // Akka has dropped the rest of the stash, which would count as handled.
-            return nested;
+    /** Finds what has followed from a handler that has dropped the result of its unstashing. */
+    private void checkNested(TypedActorContext<Object> context, Behavior<Object> next) {
+        boolean isDropped = nested != null && !AkkaStash.isInSameState(nested, next);
+        if (isDropped && !Behavior.isAlive(nested)) {
+            // The actor lives on, as in Akka, which has emptied the stash for that stop.
+            if (stashed != null) {
+                stashed.failMissing("an element before it in a stash has stopped its entity");
+            }
+        } else if (isDropped && AkkaStash.isWriting(nested)) {
+            // The actor would ignore the end of that write, and use its sequence number again.
+            throw new IllegalStateException("a persistent actor has written" + WITHIN_UNSTASHING);
+        } else {
+            hasDroppedRestart |= isDropped;
         }
-        // The actor would use the sequence number of that write again, or keep a recovery permit.
-        throw new IllegalStateException("a persistent actor has written or restarted within the unstashAll of a"
-                + " StashBuffer: use Effect().stash(), or unstash in the thenRun of a write");
+        // Only a stop gives the recovery permit back. The next life must find the handler's write.
+        if (hasDroppedRestart
+                && !AkkaStash.isWriting(
+                        Behavior.canonicalize(next, context.asScala().currentBehavior(), context))) {
+            throw new IllegalStateException("a persistent actor has restarted" + WITHIN_UNSTASHING);
+        }
     }
 
     private void failStashed(TypedActorContext<Object> context, String why) {
@@ -407,6 +422,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             }
             return next;
         } catch (Throwable e) {
+            if (outer != null && AkkaStash.isPersistent(context.asScala().currentBehavior())) {
+                // The handler that unstashes would drop a stop, and go on.
+                throw e;
+            }
             return failed(context, e);
         } finally {
             thread = outer;

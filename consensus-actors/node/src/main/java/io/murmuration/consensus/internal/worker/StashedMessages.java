@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -92,6 +92,9 @@ final class StashedMessages {
 
         /** Whether the journal of its entity has failed since it came. */
         boolean isExcused;
+
+        /** The same since its last delivery has ended. A timer reads this. */
+        final AtomicBoolean hasMetOutage = new AtomicBoolean();
 
         Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
@@ -243,9 +246,6 @@ final class StashedMessages {
     /** Since when the actor can take no message; null if it can. A timer reads this. */
     private volatile @Nullable Long blockedNanos;
 
-    /** How often its journal has failed. The actor's thread writes this, and a timer reads it. */
-    private final AtomicInteger outages = new AtomicInteger();
-
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
         restarts = AkkaStash.restartsOf(behavior);
@@ -339,10 +339,9 @@ final class StashedMessages {
     private CompletionStage<?> await(Waiting waiting) {
         CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
         waiting.delivery = delivery;
-        int outagesBefore = outages.get();
         run.region.timing().after(PATIENCE, () -> {
             Long since = blockedNanos;
-            boolean isExcused = outages.get() != outagesBefore
+            boolean isExcused = waiting.hasMetOutage.getAndSet(false)
                     || (since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2);
             fail(delivery, isExcused ? BLOCKED : KEPT, isExcused);
         });
@@ -492,13 +491,20 @@ final class StashedMessages {
 
     /** An outage of the journal is not the fault of those that wait. */
     void excuse() {
-        outages.incrementAndGet();
-        all.forEach(each -> each.isExcused = true);
+        for (Waiting each : all) {
+            each.isExcused = true;
+            each.hasMetOutage.set(true);
+        }
     }
 
     /** Lets those come again that the behavior may have handled before it failed. */
     void failMoved(String why) {
         failEach(Waiting::hasMoved, why);
+    }
+
+    /** Lets those come again that Akka has dropped from a stash. */
+    void failMissing(String why) {
+        failEach(Waiting::isMissing, why);
     }
 
     /** Lets those come again that the behavior handles at this moment. */

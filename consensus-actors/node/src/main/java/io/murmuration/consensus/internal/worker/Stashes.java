@@ -51,8 +51,15 @@ final class Stashes {
     private static final String VIEWS = Collections.class.getName() + "$";
     private static final Field OWNER = AkkaStash.field(StashBufferImpl.class, "ctx");
 
+    /** The search ends at these. Another {@link Stashes} may know one from before a restart. */
     private static final List<Class<?>> WITHOUT_STASH = List.of(
-            ActorRef.class, ActorContext.class, Origin.class, Coordination.class, Entities.class, EntityRef.class);
+            ActorRef.class,
+            ActorContext.class,
+            Origin.class,
+            Coordination.class,
+            Entities.class,
+            EntityRef.class,
+            Stashes.class);
 
     /** The fields that may lead to a stash. */
     private static final ClassValue<List<Field>> WAYS = new ClassValue<>() {
