@@ -254,7 +254,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether it shows a newcomer that it has replaced another live cluster. */
     public boolean succeeds() {
-        return phase == Phase.SERVING && !ArbiterMark.usesArbiter(mark()) && rivals.seesReplaced(seen.fleet());
+        return seen.cluster() != 0 && !ArbiterMark.usesArbiter(mark()) && rivals.seesReplaced(seen.fleet());
     }
 
     private boolean hadRecord() {
@@ -354,6 +354,7 @@ public final class Arbitration implements Permit {
         } else {
             seen = new Situation(seen.cluster(), List.of(), situation.fleet(), situation.survey());
         }
+        rivals.remember(seen, now);
         if (calls.look(now) && behindNanos != null) {
             behindNanos = now;
         }

@@ -5,6 +5,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.Certainty;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ final class Rivals {
 
     /** A member that is suspected, dead or gone may only pause or restart. */
     private static final long RETURN_NANOS = 30 * RecordCalls.SECOND;
+
+    /** The first member that answers may be a replaced one. The other seeds get this long. */
+    private static final long SEEDS_NANOS = 2 * RecordCalls.SECOND;
 
     private final int place;
     private final RecordCalls calls;
@@ -37,6 +41,14 @@ final class Rivals {
     /** The clusters before its own, as the record had them when it was last there. */
     private List<Long> replaced = List.of();
 
+    /** A member that has run with a record in another arbiter while this one had none. */
+    private @Nullable Instance moving;
+
+    /** When this node has first seen a cluster without having a record; null before that. */
+    private @Nullable Long metNanos;
+
+    private boolean awaitsSeeds = true;
+
     /** The last member that has kept this node from founding a cluster, and when. */
     private @Nullable Instance inWay;
 
@@ -48,15 +60,52 @@ final class Rivals {
         this.calls = calls;
     }
 
+    /** Notes what an outage or the end of a member would hide. */
+    void remember(Situation seen, long now) {
+        ClusterRecord record = calls.record();
+        if (record != null) {
+            replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
+            moving = null;
+            return;
+        }
+        List<Instance> live = seen.fleet().instances().stream()
+                .filter(each -> each.member().isLive()
+                        && !each.name().equals(seen.fleet().self()))
+                .toList();
+        if (live.stream().anyMatch(each -> clusterOf(each) != 0)) {
+            metNanos = Objects.requireNonNullElse(metNanos, now);
+            awaitsSeeds = now - metNanos < SEEDS_NANOS;
+        }
+        if (replaced.isEmpty() && seen.cluster() != 0 && succeeds(seen.cluster(), live)) {
+            // An heir in an outage has no record, and its own heir must make the same choice.
+            replaced = live.stream()
+                    .map(Rivals::clusterOf)
+                    .filter(cluster -> cluster != 0 && cluster != seen.cluster())
+                    .distinct()
+                    .toList();
+        }
+        for (Instance each : live) {
+            long mark = each.advertisement().arbiterMark();
+            moving = ArbiterMark.findsRecord(mark) && !isHere(mark) ? each : moving;
+        }
+    }
+
+    private static boolean succeeds(long cluster, List<Instance> members) {
+        return members.stream()
+                .filter(each -> clusterOf(each) == cluster && each.member().isLive())
+                .anyMatch(each -> each.advertisement().certainty() == Certainty.SUCCEEDING);
+    }
+
+    private boolean isHere(long mark) {
+        return ArbiterMark.haveSamePlace(mark, ArbiterMark.of(place));
+    }
+
     /** Returns why the cluster of this node must not serve; else empty. */
     String look(Situation seen, @Nullable GenerationNote note, long now) {
         List<Instance> others = note == null ? List.of() : othersOf(seen, note.store());
         disputing =
                 others.stream().filter(each -> each.advertisement().disputes()).toList();
         ClusterRecord record = calls.record();
-        if (record != null) {
-            replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
-        }
         List<Long> unexplained = others.stream()
                 .filter(each -> disputing.contains(each) || record == null || !record.isOver(clusterOf(each)))
                 .map(Rivals::clusterOf)
@@ -131,7 +180,10 @@ final class Rivals {
         ClusterRecord record = calls.record();
         if (record == null) {
             int rank = rankWithoutRecord(cluster, fleet, seeds);
+            boolean hasHeardAll = seeds != null && fleet.silent(seeds).isEmpty();
+            // Beside an older release, a node that joins no cluster may found one.
             return rank > 0
+                    && (hasHeardAll || !awaitsSeeds || Grounds.hasOlder(fleet))
                     && fleet.instances().stream()
                             .map(Rivals::clusterOf)
                             .distinct()
@@ -154,10 +206,7 @@ final class Rivals {
         if (!calls.isKnown() && (calls.problem().isEmpty() || (!isListed && isElsewhere(cluster, fleet)))) {
             return 0;
         }
-        boolean succeeds = fleet.instances().stream()
-                .filter(each -> clusterOf(each) == cluster && each.member().isLive())
-                .anyMatch(each -> each.advertisement().certainty() == Certainty.SUCCEEDING);
-        return (isListed ? 3 : 1) + (succeeds ? 1 : 0);
+        return (isListed ? 3 : 1) + (succeeds(cluster, fleet.instances()) ? 1 : 0);
     }
 
     /**
@@ -178,6 +227,11 @@ final class Rivals {
                 inWay = each;
                 inWayNanos = now;
             }
+        }
+        if (record == null && moving != null) {
+            return "this node founds no empty store, as the store of " + moving.name() + " has stayed in another"
+                    + " arbiter: start an instance with that arbiter, and stop it when this one is ready. To begin with"
+                    + " an empty store, restart this node";
         }
         Instance last = inWay;
         if (last == null || record == null || now - inWayNanos >= RETURN_NANOS || record.isOver(clusterOf(last))) {
@@ -200,8 +254,7 @@ final class Rivals {
                 .map(each -> each.advertisement().arbiterMark())
                 .filter(mark -> mark != 0 && mark != ArbiterMark.FREE)
                 .toList();
-        return !marks.isEmpty()
-                && marks.stream().noneMatch(mark -> ArbiterMark.haveSamePlace(mark, ArbiterMark.of(place)));
+        return !marks.isEmpty() && marks.stream().noneMatch(this::isHere);
     }
 
     private static boolean isRunning(long cluster, Fleet fleet) {

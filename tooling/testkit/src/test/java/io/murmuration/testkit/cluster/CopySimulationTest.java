@@ -2,6 +2,7 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.membership.Membership;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,9 +132,46 @@ class CopySimulationTest {
             real = platform.launch(1, "");
             platform.pass(Duration.ofSeconds(2 + random.nextInt(15)));
             platform.stop(random.nextInt(3) == 0 ? List.of(former, successor) : List.of(successor));
+            for (int more = random.nextInt(3); more > 0; more--) {
+                List<Instance> heir = real;
+                real = platform.launch(1, "");
+                platform.pass(Duration.ofSeconds(2 + random.nextInt(15)));
+                platform.stop(heir);
+            }
             mount("volume");
             platform.pass(MEETING);
 
+            judgeRealStore();
+        }
+    }
+
+    /** The store gets to the new arbiter, or the newcomer waits for it, and never begins empty. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aMoveToAnotherArbiterOutlastsAnEarlyStop(long seed) {
+        random = new SplittableRandom(seed);
+        setting = random.nextBoolean() ? "backup.dir" : "arbiter.url";
+        story = "seed " + seed + ", " + setting;
+        String former = "murmuration.consensus." + folder("former");
+        platform = new Platform("transient = on\nexpect = 1\n" + folder("volume"));
+        try (Platform _ = platform) {
+            List<Instance> old = platform.start(1, former);
+            platform.await(old.getFirst().coordination.kv().put("before the move", "real"));
+            acknowledged.add("before the move");
+            real = platform.launch(1, "");
+            Membership seen = Membership.get(real.getFirst().process.system());
+            platform.awaitExactly(() -> seen.view().members().size() == 2);
+            platform.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(9))));
+
+            platform.stop(old);
+            platform.pass(MEETING);
+
+            if (!real.getFirst().waiting.isEmpty()) {
+                assertThat(real.getFirst().waiting).as(story).contains("start an instance with that arbiter");
+                old = platform.start(1, former);
+                platform.pass(MEETING);
+                platform.stop(old);
+            }
             judgeRealStore();
         }
     }
