@@ -918,9 +918,9 @@ public final class Coordination implements Extension {
      * place. If too many of them leave, no majority is left.
      *
      * @param patience how long to try
-     * @return completed when the replicas are removed, or if there is no other node; fails with
-     *     {@link io.murmuration.consensus.api.CoordinationException}, which says what prevents
-     *     it
+     * @return completed when the replicas are removed, or if no other node has started consensus;
+     *     fails with {@link io.murmuration.consensus.api.CoordinationException}, which says what
+     *     prevents it
      */
     public CompletionStage<Void> decommission(Duration patience) {
         CompletableFuture<Void> done = new CompletableFuture<>();

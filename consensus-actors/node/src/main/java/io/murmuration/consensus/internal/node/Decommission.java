@@ -26,6 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes a replica from its group permanently. If needed, another replica first becomes a voter or
@@ -42,11 +44,20 @@ public final class Decommission {
     public record Request(Duration patience, boolean lastMayGo, CompletableFuture<Void> done)
             implements ReplicaHostCommand {}
 
-    /** Whether the last live replica of the group may go, and the error if it must stay. */
-    record Last(Ending ending, String refusal) {}
+    /**
+     * Whether the last live replica of the group may go, and the error if it must stay.
+     *
+     * @param awaitsHeir whether its state would be lost, and another node may be about to run it
+     */
+    record Last(Ending ending, boolean awaitsHeir, String refusal) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(Decommission.class);
 
     /** A longer patience would overflow a deadline in nanoseconds. */
     private static final Duration LONGEST = Duration.ofDays(365);
+
+    /** A node that runs a group asks for a replica within this time. */
+    private static final Duration HEIR = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -63,6 +74,7 @@ public final class Decommission {
     private final Supplier<Leaver> leaver;
     private final Silence silence;
     private final Last last;
+    private final long heirNanos;
     private final long untilNanos;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
@@ -74,6 +86,7 @@ public final class Decommission {
         this.last = last;
         group = new GroupAdmin(groupClient.within(ANSWER));
         silence = new Silence(goneAfter(patience));
+        heirNanos = groupClient.timing().nowNanos() + Math.min(HEIR.toNanos(), patience.toNanos() / 2);
         untilNanos = groupClient.timing().nowNanos() + patience.toNanos();
     }
 
@@ -158,10 +171,15 @@ public final class Decommission {
         switch (step.deed()) {
             case NOTHING -> gone.complete(null);
             case ALONE -> {
-                if (last.ending().allows(status)) {
-                    gone.complete(null);
-                } else {
+                if (!last.ending().allows(status)) {
                     gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, last.refusal()));
+                } else if (last.awaitsHeir() && groupClient.timing().nowNanos() - heirNanos < 0) {
+                    next(CoordinationException.refused(Reason.CHANGE_REFUSED, last.refusal()));
+                } else {
+                    if (last.awaitsHeir()) {
+                        LOG.warn("a group in memory ends with this node, as no other one runs it: group={}", name);
+                    }
+                    gone.complete(null);
                 }
             }
             case ASK ->

@@ -469,16 +469,17 @@ final class ReplicaHost {
 
     /** A transient node parks its groups when it stops, and a lone one has no heir. */
     private boolean mayEndGroups(Decommission.Request request) {
-        HostedReplica store = hosted(Coordination.STORE);
-        // Nodes that are away may return, and those that are joining are not in the store yet.
-        boolean isAlone = store != null
-                && store.addresses.size() == 1
+        return request.lastMayGo() && (isAlone() || settings.isTransient() || directory.isInHeap());
+    }
+
+    /** Nodes that are away may return, and those that are joining are not in the store yet. */
+    private boolean isAlone() {
+        return hosted(Coordination.STORE) != null
+                && nodesOfStore.size() == 1
                 && Set.of(replicaId).containsAll(ConsensusPeers.expected(context.getSystem(), clusterId));
-        return request.lastMayGo() && (isAlone || settings.isTransient() || directory.isInHeap());
     }
 
     private Decommission decommission(String group, long replica, Decommission.Request request) {
-        // Every node of the cluster gets a replica of the store, but only some get one of a group.
         boolean isStore = group.equals(Coordination.STORE);
         Ending withData = isStore && request.lastMayGo() ? Ending.IF_NONE_IS_AWAY : Ending.REFUSED;
         boolean forgetful = directory.isInHeap();
@@ -491,6 +492,7 @@ final class ReplicaHost {
                 request.patience(),
                 new Decommission.Last(
                         mayEndGroups(request) ? Ending.ALLOWED : withData,
+                        !isStore && forgetful && !settings.isTransient() && !isAlone(),
                         "no other replica of group '" + group + "' is alive, so its data would be gone with node "
                                 + node
                                 + (isStore ? ": start another node first" : ": run the group on another node first")));

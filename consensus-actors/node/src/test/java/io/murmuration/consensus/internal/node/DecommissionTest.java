@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigUtil;
+import io.murmuration.consensus.FaultyMachine;
 import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.TestNode;
 import io.murmuration.consensus.autopilot.DecommissionPlan;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -208,6 +210,26 @@ class DecommissionTest {
         assertThat(get(admin.status()).replicas())
                 .extracting(replica -> replica.address().node())
                 .containsExactly("c");
+    }
+
+    @Test
+    void aGroupInMemoryWaitsForANodeThatIsAboutToRunIt() {
+        for (String name : List.of("a", "b")) {
+            TestNode node = TestNode.joined(name, "murmuration.consensus.expect = 1", List.copyOf(nodes));
+            nodes.add(node);
+            get(node.coordination.start());
+        }
+        TestNode leaving = nodes.getFirst();
+        get(leaving.coordination.run(FaultyMachine.REPLICATED).apply("kept"));
+        GroupAdmin store = nodes.getLast().coordination.admin().within(PATIENCE);
+        await().atMost(PATIENCE).until(() -> addresses(store).size() == 2);
+
+        CompletionStage<Void> done = leaving.coordination.decommission(PATIENCE);
+        await().atMost(PATIENCE).until(() -> addresses(store).size() == 1);
+        var group = nodes.getLast().coordination.run(FaultyMachine.REPLICATED);
+        get(done);
+
+        assertThat(addresses(group.admin())).extracting(ReplicaAddress::node).containsExactly("b");
     }
 
     @Test
