@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
- * Reminders pass it too, and one that waits for a retry, its trial, its entity's journal or another
+ * Reminders pass it too, and one that waits in a stash, or for a retry, its trial or another
  * release. The item keeps its {@link Shortage}, and comes again by a trial that the store admits
  * only with room.
  *
@@ -655,6 +655,10 @@ public final class Courier {
             case GONE -> lookAgain(visit, nowMillis);
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
             case FATAL -> postpone(visit, ending.why(), nowMillis);
+            case STASHED -> {
+                visit.heldDepth = Pending.Source.DEEPEST;
+                postponeUntried(visit, ending.why(), nowMillis);
+            }
             case POSTPONED -> {
                 Reason reason = ending.loss() == null ? null : ending.loss().reason();
                 if (reason == Reason.QUOTA) {
@@ -662,9 +666,6 @@ public final class Courier {
                 } else if (reason == Reason.UNSUPPORTED) {
                     visit.heldDepth = Pending.Source.DEEPEST;
                     visit.tooNew.add(item.name());
-                } else if (reason == Reason.MACHINE) {
-                    // It may be in a stash that only a reminder empties.
-                    visit.heldDepth = Pending.Source.DEEPEST;
                 }
                 postponeUntried(visit, ending.why(), nowMillis);
             }

@@ -29,7 +29,9 @@ public record Ending(Kind kind, @Nullable Loss loss, Shortage shortage) {
         /** Its handler has thrown an error for which the process ends. */
         FATAL,
         /** It comes again. A move, a quota or an outage is not its fault. */
-        POSTPONED
+        POSTPONED,
+        /** The same for one that waits in a stash, which a reminder may have to empty. */
+        STASHED
     }
 
     public static final Ending SETTLED = new Ending(Kind.SETTLED, null);

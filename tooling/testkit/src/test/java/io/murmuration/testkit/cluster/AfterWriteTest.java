@@ -459,8 +459,20 @@ class AfterWriteTest {
         assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noReminderPassesAMessageWhoseOwnWriteFails(boolean outlasts) {
+        outlastsFailedWrites = outlasts;
+        tell(Order.OPEN_BY_REMINDER);
+
+        send(Order.FAILED_WRITE);
+        pass(45);
+
+        assertThat(got).doesNotContain(Order.OPEN);
+    }
+
     @Test
-    void aReminderPassesAMessageThatWaitsForTheJournal() {
+    void aReminderPassesAMessageInAStashWhileOtherWritesFail() {
         outlastsFailedWrites = true;
         tell(Order.OPEN_BY_REMINDER);
         send(Order.COPY_WHEN_OPEN);

@@ -129,8 +129,8 @@ final class SlotRun implements Origin {
 
     /** A quota or an outage is not the fault of the message. */
     private static Ending endingOf(Throwable failure) {
-        if (failure instanceof StashedMessages.Postponed) {
-            return Ending.postponed(Loss.unknown(Reason.MACHINE, String.valueOf(failure.getMessage())));
+        if (failure instanceof StashedMessages.Postponed waits) {
+            return new Ending(waits.kind, Loss.unknown(Reason.MACHINE, String.valueOf(failure.getMessage())));
         }
         String why = Packing.describe(failure);
         return failure instanceof CoordinationException refused

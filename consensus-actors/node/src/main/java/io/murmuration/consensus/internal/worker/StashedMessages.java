@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
+import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.internal.worker.EntityMessage.Stored;
 import io.murmuration.consensus.internal.worker.UnstashGuard.Deferred;
 import java.time.Duration;
@@ -211,8 +212,11 @@ final class StashedMessages {
     static final class Postponed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Postponed(String why) {
+        final Ending.Kind kind;
+
+        Postponed(String why, Ending.Kind kind) {
             super(why);
+            this.kind = kind;
         }
     }
 
@@ -341,9 +345,14 @@ final class StashedMessages {
         waiting.delivery = delivery;
         run.region.timing().after(PATIENCE, () -> {
             Long since = blockedNanos;
-            boolean isExcused = waiting.hasMetOutage.getAndSet(false)
-                    || (since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2);
-            fail(delivery, isExcused ? BLOCKED : KEPT, isExcused);
+            boolean hasMetOutage = waiting.hasMetOutage.getAndSet(false);
+            if (since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2) {
+                fail(delivery, BLOCKED, true);
+            } else if (hasMetOutage) {
+                delivery.completeExceptionally(new Postponed(KEPT + ", while its journal fails", Ending.Kind.STASHED));
+            } else {
+                fail(delivery, KEPT, false);
+            }
         });
         return delivery.thenCompose(work -> work.thenApply(done -> true));
     }
@@ -525,6 +534,7 @@ final class StashedMessages {
     }
 
     private static void fail(CompletableFuture<?> delivery, String why, boolean isExcused) {
-        delivery.completeExceptionally(isExcused ? new Postponed(why) : new IllegalStateException(why));
+        delivery.completeExceptionally(
+                isExcused ? new Postponed(why, Ending.Kind.POSTPONED) : new IllegalStateException(why));
     }
 }
