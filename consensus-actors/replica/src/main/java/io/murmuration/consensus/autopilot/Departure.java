@@ -9,6 +9,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import java.time.Duration;
 import java.util.Comparator;
@@ -47,6 +48,9 @@ public final class Departure {
 
     /** A voter waits this long for gossip about a learner that it does not know. */
     private static final long STRANGER_NANOS = 3_000_000_000L;
+
+    /** The last voter waits such a part of its patience for a member that may be starting. */
+    private static final int PART_FOR_STARTS = 3;
 
     /** Gossip gets at most such a part of the patience to tell which voters leave. */
     private static final int PART_FOR_GOSSIP = 8;
@@ -319,7 +323,7 @@ public final class Departure {
         List<ReplicaInfo> heirs = group.heirsOf(voters.get(0));
         group.replicaInfos().stream().filter(ReplicaInfo::stays).forEach(each -> stayers.add(each.node()));
         if (only && (late || (heirs.isEmpty() && group.coming() == 0))) {
-            return late ? new Step(Deed.ALONE, 0) : afterOthers(fleet, status.clusterId());
+            return late ? new Step(Deed.ALONE, 0) : afterOthers(fleet, status.clusterId(), nowNanos);
         }
         if (late || (byItself && !(only && heirs.isEmpty()))) {
             Step step = DecommissionPlan.next(
@@ -383,7 +387,13 @@ public final class Departure {
     }
 
     /** The last voter serves the instances that stop with it, until they have ended. */
-    private Step afterOthers(Fleet fleet, long cluster) {
+    private Step afterOthers(Fleet fleet, long cluster, long nowNanos) {
+        for (Member each : fleet.undeclared()) {
+            if (nowNanos - beganNanos < patienceNanos / PART_FOR_STARTS
+                    && !each.name().equals(fleet.self())) {
+                return waitFor(each.name() + " could take the place of this node, if it starts consensus");
+            }
+        }
         for (Fleet.Instance each : fleet.instances()) {
             if (each.member().state() == MemberState.DEAD
                     && each.stage() == Stage.STAYING

@@ -42,6 +42,11 @@ public final class ArbiterMark {
         return of(place) | field(store, STORE) | field(Math.floorDiv(store, STORE), STORE_DETAIL);
     }
 
+    /** Returns the mark that says only that there is a record in the place of this one; else 0. */
+    static long placeOf(long mark) {
+        return mark & (PLACE | PLACE_DETAIL);
+    }
+
     /** No field is 0, which stands for a missing one. */
     private static long field(long value, long mask) {
         int shift = Long.numberOfTrailingZeros(mask);

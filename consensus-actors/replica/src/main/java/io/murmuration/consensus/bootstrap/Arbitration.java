@@ -243,6 +243,8 @@ public final class Arbitration implements Permit {
             return ArbiterMark.of(settings.place(), record.store) | away;
         } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && seen.hasRecord()) {
             return ArbiterMark.FREE;
+        } else if (seen.cluster() == 0 && record == null && rivals.elsewhere() != 0) {
+            return rivals.elsewhere();
         }
         return settings.leaseMillis() > 0 && hadRecord() ? ArbiterMark.of(settings.place()) : 0;
     }

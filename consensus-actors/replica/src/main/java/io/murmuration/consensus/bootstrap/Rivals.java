@@ -41,8 +41,8 @@ final class Rivals {
     /** The clusters before its own, as the record had them when it was last there. */
     private List<Long> replaced = List.of();
 
-    /** A member that has run with a record in another arbiter while this one had none. */
-    private @Nullable Instance moving;
+    /** The place of a record that a member has shown while this node had none; 0 for none. */
+    private long elsewhere;
 
     /** When this node has first seen a cluster without having a record; null before that. */
     private @Nullable Long metNanos;
@@ -65,7 +65,7 @@ final class Rivals {
         ClusterRecord record = calls.record();
         if (record != null) {
             replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
-            moving = null;
+            elsewhere = 0;
             return;
         }
         List<Instance> live = seen.fleet().instances().stream()
@@ -85,9 +85,14 @@ final class Rivals {
                     .toList();
         }
         for (Instance each : live) {
-            long mark = each.advertisement().arbiterMark();
-            moving = ArbiterMark.findsRecord(mark) && !isHere(mark) ? each : moving;
+            long shown = ArbiterMark.placeOf(each.advertisement().arbiterMark());
+            elsewhere = shown != 0 && !isHere(shown) ? shown : elsewhere;
         }
+    }
+
+    /** Returns the mark of a newcomer, by which later ones learn where the store has stayed. */
+    long elsewhere() {
+        return elsewhere;
     }
 
     private static boolean succeeds(long cluster, List<Instance> members) {
@@ -228,10 +233,10 @@ final class Rivals {
                 inWayNanos = now;
             }
         }
-        if (record == null && moving != null) {
-            return "this node founds no empty store, as the store of " + moving.name() + " has stayed in another"
-                    + " arbiter: start an instance with that arbiter, and stop it when this one is ready. To begin with"
-                    + " an empty store, restart this node";
+        if (record == null && elsewhere != 0) {
+            return "this node founds no empty store, as the former instances have theirs in another arbiter: start an"
+                    + " instance with that arbiter, and stop it when this one is ready. To begin with an empty store,"
+                    + " stop all new instances, and start them again";
         }
         Instance last = inWay;
         if (last == null || record == null || now - inWayNanos >= RETURN_NANOS || record.isOver(clusterOf(last))) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -145,7 +146,7 @@ class CopySimulationTest {
         }
     }
 
-    /** The store gets to the new arbiter, or the newcomer waits for it, and never begins empty. */
+    /** The former instance is stopped while its heir is only a member. */
     @ParameterizedTest
     @MethodSource("seeds")
     void aMoveToAnotherArbiterOutlastsAnEarlyStop(long seed) {
@@ -158,20 +159,54 @@ class CopySimulationTest {
             List<Instance> old = platform.start(1, former);
             platform.await(old.getFirst().coordination.kv().put("before the move", "real"));
             acknowledged.add("before the move");
+            platform.startsConsensus = random.nextBoolean();
             real = platform.launch(1, "");
-            Membership seen = Membership.get(real.getFirst().process.system());
+            platform.startsConsensus = true;
+            Instance first = real.getFirst();
+            Membership seen = Membership.get(first.process.system());
             platform.awaitExactly(() -> seen.view().members().size() == 2);
             platform.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(9))));
 
-            platform.stop(old);
+            CompletionStage<?> stopped = old.getFirst().process.leave();
+            platform.pass(Duration.ofMillis(random.nextInt(5_000)));
+            first.coordination.start();
+            platform.await(stopped);
+            platform.crash(old);
             platform.pass(MEETING);
 
-            if (!real.getFirst().waiting.isEmpty()) {
-                assertThat(real.getFirst().waiting).as(story).contains("start an instance with that arbiter");
-                old = platform.start(1, former);
-                platform.pass(MEETING);
-                platform.stop(old);
-            }
+            judgeRealStore();
+        }
+    }
+
+    /** The former instance is lost before its heir has a replica, and further ones start. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void newInstancesWaitForAStoreThatHasStayedInTheFormerArbiter(long seed) {
+        random = new SplittableRandom(seed);
+        setting = random.nextBoolean() ? "backup.dir" : "arbiter.url";
+        story = "seed " + seed + ", " + setting;
+        String former = "murmuration.consensus." + folder("former");
+        platform = new Platform("transient = on\nexpect = 1\nbackup.every = 5 s\n" + folder("volume"));
+        try (Platform _ = platform) {
+            List<Instance> old = platform.start(1, former);
+            platform.await(old.getFirst().coordination.kv().put("before the move", "real"));
+            acknowledged.add("before the move");
+            platform.pass(Duration.ofSeconds(10));
+            platform.startsConsensus = false;
+            Instance first = platform.launch(1, "").getFirst();
+            platform.startsConsensus = true;
+            platform.await(first.joined);
+            platform.crash(old);
+            first.coordination.start();
+            platform.pass(Duration.ofSeconds(1 + random.nextInt(60)));
+            real = new ArrayList<>(platform.launch(1 + random.nextInt(2), ""));
+            real.add(first);
+            platform.pass(MEETING);
+
+            assertThat(real).as(story).allMatch(each -> each.waiting.contains("start an instance with that arbiter"));
+            old = platform.start(1, former);
+            platform.pass(MEETING);
+            platform.stop(old);
             judgeRealStore();
         }
     }
