@@ -471,9 +471,23 @@ class AfterWriteTest {
         assertThat(got).doesNotContain(Order.OPEN);
     }
 
+    /** The write of the message has just begun when its 10 s in the stash are over. */
     @Test
-    void aReminderPassesAMessageInAStashWhileOtherWritesFail() {
-        outlastsFailedWrites = true;
+    void norOneThatHasLeftItsStash() {
+        tell(Order.OPEN_BY_REMINDER);
+        cluster.await(ann.send(Order.FAIL_ONCE_WHEN_OPEN));
+        cluster.time().advance(Duration.ofMillis(9_950));
+
+        tell(Order.UNSTASH_BOTH);
+        pass(2);
+
+        assertThat(got).endsWith(Order.FAIL_ONCE_WHEN_OPEN).doesNotContain(Order.OPEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReminderPassesAMessageInAStashWhileOtherWritesFail(boolean outlasts) {
+        outlastsFailedWrites = outlasts;
         tell(Order.OPEN_BY_REMINDER);
         send(Order.COPY_WHEN_OPEN);
 

@@ -97,6 +97,9 @@ final class StashedMessages {
         /** The same since its last delivery has ended. A timer reads this. */
         final AtomicBoolean hasMetOutage = new AtomicBoolean();
 
+        /** Whether it was in a stash, and not on its way out, when the actor last returned. */
+        volatile boolean isKept;
+
         Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
             this.opened = opened;
@@ -125,7 +128,7 @@ final class StashedMessages {
             if (successor != null) {
                 successor.drop();
             }
-            StashedMessages.fail(handled, why, isExcused);
+            handled.completeExceptionally(isExcused ? new Postponed(why, isKept) : new IllegalStateException(why));
         }
 
         /** It comes again, and later messages would pass it. What may be another has to stay. */
@@ -214,9 +217,9 @@ final class StashedMessages {
 
         final Ending.Kind kind;
 
-        Postponed(String why, Ending.Kind kind) {
+        Postponed(String why, boolean letsRemindersPass) {
             super(why);
-            this.kind = kind;
+            kind = letsRemindersPass ? Ending.Kind.STASHED : Ending.Kind.POSTPONED;
         }
     }
 
@@ -346,12 +349,12 @@ final class StashedMessages {
         run.region.timing().after(PATIENCE, () -> {
             Long since = blockedNanos;
             boolean hasMetOutage = waiting.hasMetOutage.getAndSet(false);
-            if (since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2) {
-                fail(delivery, BLOCKED, true);
+            if (!waiting.isKept || (since != null && run.region.nowNanos() - since > PATIENCE.toNanos() / 2)) {
+                delivery.completeExceptionally(new Postponed(BLOCKED, false));
             } else if (hasMetOutage) {
-                delivery.completeExceptionally(new Postponed(KEPT + ", while its journal fails", Ending.Kind.STASHED));
+                delivery.completeExceptionally(new Postponed(KEPT + ", while its journal fails", true));
             } else {
-                fail(delivery, KEPT, false);
+                delivery.completeExceptionally(new IllegalStateException(KEPT));
             }
         });
         return delivery.thenCompose(work -> work.thenApply(done -> true));
@@ -458,6 +461,11 @@ final class StashedMessages {
             all.removeIf(each -> !each.isNew && isLeftBehind(each, actor, now));
             confirmEach(each -> each.hasLeft(now));
         }
+        all.forEach(each -> each.isKept = !each.parts.isEmpty() && !isDeferred(each) && !each.isMissing());
+    }
+
+    private boolean isDeferred(Waiting waiting) {
+        return deferred.stream().anyMatch(each -> waiting.parts.contains(each.element));
     }
 
     private void restarted() {
@@ -531,10 +539,5 @@ final class StashedMessages {
         List<Waiting> failed = all.stream().filter(which).toList();
         failed.forEach(each -> each.fail(why));
         all.removeAll(failed);
-    }
-
-    private static void fail(CompletableFuture<?> delivery, String why, boolean isExcused) {
-        delivery.completeExceptionally(
-                isExcused ? new Postponed(why, Ending.Kind.POSTPONED) : new IllegalStateException(why));
     }
 }
