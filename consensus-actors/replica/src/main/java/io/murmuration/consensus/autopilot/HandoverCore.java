@@ -6,6 +6,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +50,11 @@ public final class HandoverCore {
 
         /** Returns whether it has a replica on its disk that waits for the arbiter. */
         boolean isStarting();
+
+        /** Returns whether a member that has not started consensus has joined only lately. */
+        default boolean isNew(Member undeclared) {
+            return true;
+        }
 
         /** Advertises how far the node has come. */
         void leaves(Stage stage);
@@ -414,7 +420,10 @@ public final class HandoverCore {
             if (isStore && goal.isTransient() && departure.extendForChange(group, now)) {
                 node.extended();
             }
-            Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
+            Fleet all = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
+            List<Member> starting =
+                    all.undeclared().stream().filter(node::isNew).toList();
+            Fleet fleet = new Fleet(all.self(), all.instances(), all.clients(), starting);
             Step step = departure.next(status, group, fleet, paused, now);
             if (departure.isRemoved()) {
                 removed(status);

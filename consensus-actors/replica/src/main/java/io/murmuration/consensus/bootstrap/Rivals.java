@@ -41,7 +41,7 @@ final class Rivals {
     /** The clusters before its own, as the record had them when it was last there. */
     private List<Long> replaced = List.of();
 
-    /** The place of a record that a member has shown while this node had none; 0 for none. */
+    /** The mark by which a member has shown a record while this node had none; 0 for none. */
     private long elsewhere;
 
     /** When this node has first seen a cluster without having a record; null before that. */
@@ -85,7 +85,9 @@ final class Rivals {
                     .toList();
         }
         for (Instance each : live) {
-            long shown = ArbiterMark.placeOf(each.advertisement().arbiterMark());
+            long mark = each.advertisement().arbiterMark();
+            // A member that waits for a record here knows of one in a place that it does not name.
+            long shown = mark == ArbiterMark.FREE ? mark : ArbiterMark.placeOf(mark);
             elsewhere = shown != 0 && !isHere(shown) ? shown : elsewhere;
         }
     }
@@ -203,8 +205,8 @@ final class Rivals {
     }
 
     /**
-     * The handover in an outage must depend neither on complete seeds nor on the end of a trial or
-     * a replaced instance. Returns 0 for a cluster that it must not join, and more for a better one.
+     * Returns 0 for a cluster that it must not join, and more for a better one. The handover in an
+     * outage must not depend on complete seeds, or on the end of a trial or a replaced instance.
      */
     private int rankWithoutRecord(long cluster, Fleet fleet, @Nullable List<Address> seeds) {
         boolean isListed = mayBeOwn(cluster, fleet, seeds);

@@ -4,6 +4,7 @@ import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.life.NodeProcess.Level;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +75,11 @@ final class Handover implements HandoverCore.Node {
     @Override
     public boolean isStarting() {
         return life.isStarting();
+    }
+
+    @Override
+    public boolean isNew(Member undeclared) {
+        return life.isNew(undeclared);
     }
 
     @Override

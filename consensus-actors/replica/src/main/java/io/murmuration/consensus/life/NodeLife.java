@@ -14,12 +14,16 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.life.NodeProcess.Level;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +65,9 @@ public final class NodeLife {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration LOOK_UP = Duration.ofSeconds(1);
 
+    /** A member that has not started consensus after this time uses only membership. */
+    private static final Duration START = Duration.ofSeconds(15);
+
     final LifeSettings settings;
     final NodeProcess process;
     final NodeFiles files;
@@ -82,6 +89,10 @@ public final class NodeLife {
     private @Nullable LocalReplicas replicas;
 
     private Fleet fleet = new Fleet("", List.of());
+
+    /** When each of its undeclared members was first seen. */
+    private Map<NodeId, Long> undeclaredNanos = Map.of();
+
     private Stage stage = Stage.STAYING;
     private @Nullable NodeAdvertisement presented;
     private @Nullable NodeAdvertisement advertised;
@@ -196,6 +207,7 @@ public final class NodeLife {
         boolean isMember = stay != null && stay.cluster() != 0;
         tick = Duration.ofMillis(Math.max(TICK.toMillis(), isMember ? 2L * discovered.size() : 0));
         fleet = isTransient() ? process.fleet() : fleet;
+        undeclaredNanos = fleet.undeclared().stream().collect(Collectors.toMap(Member::id, this::firstSeenNanos));
         if (stay == null && readers == 0 && order != Order.STOP && (generations == null || !generations.holdsFiles())) {
             beginStay();
         }
@@ -215,6 +227,14 @@ public final class NodeLife {
         if (stay != null && isTransient() && (state() == State.JOINING || state() == State.SERVING)) {
             keepSpares(stay);
         }
+    }
+
+    private long firstSeenNanos(Member undeclared) {
+        return undeclaredNanos.getOrDefault(undeclared.id(), process.nowNanos());
+    }
+
+    boolean isNew(Member undeclared) {
+        return process.nowNanos() - firstSeenNanos(undeclared) < START.toNanos();
     }
 
     private void dispute(List<DiscoveredNode> discovered) {

@@ -191,6 +191,29 @@ class AfterWriteTest {
                     Guards.unstashAll(stash(), Behaviors.same());
                     yield Effect().none();
                 }
+                case UNSTASH_AND_STOP ->
+                    Effect()
+                            .none()
+                            .thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()))
+                            .thenStop();
+                case COPY_WHEN_OPEN ->
+                    isOpen
+                            ? Effect().persist(1).thenRun(() -> stash().stash(new Object()))
+                            : Effect().stash();
+                case REMIND -> Effect().none().thenRun(() -> entity.remind("r", Duration.ZERO, Order.COPY_WHEN_OPEN));
+                case OPEN -> Effect().none().thenRun(() -> isOpen = true).thenUnstashAll();
+                case SIGNAL_IN_WRITE -> {
+                    ActorRef<Object> child = context.spawnAnonymous(Behaviors.empty());
+                    context.watch(child);
+                    context.stop(child);
+                    yield Effect().persist(1);
+                }
+                default -> handleOpening(order);
+            };
+        }
+
+        private Effect<Integer, Integer> handleOpening(Order order) {
+            return switch (order) {
                 case UNSTASH_AND_WRITE -> {
                     Guards.unstashAll(stash(), Behaviors.same());
                     yield Effect().persist(1).thenRun(() -> got.add("written"));
@@ -210,23 +233,7 @@ class AfterWriteTest {
                             : Effect().stash();
                 case OPEN_BY_REMINDER ->
                     Effect().none().thenRun(() -> entity.remind("r", Duration.ofSeconds(5), Order.OPEN));
-                case UNSTASH_AND_STOP ->
-                    Effect()
-                            .none()
-                            .thenRun(() -> Guards.unstashAll(stash(), Behaviors.same()))
-                            .thenStop();
-                case COPY_WHEN_OPEN ->
-                    isOpen
-                            ? Effect().persist(1).thenRun(() -> stash().stash(new Object()))
-                            : Effect().stash();
-                case REMIND -> Effect().none().thenRun(() -> entity.remind("r", Duration.ZERO, Order.COPY_WHEN_OPEN));
-                case OPEN -> Effect().none().thenRun(() -> isOpen = true).thenUnstashAll();
-                case SIGNAL_IN_WRITE -> {
-                    ActorRef<Object> child = context.spawnAnonymous(Behaviors.empty());
-                    context.watch(child);
-                    context.stop(child);
-                    yield Effect().persist(1);
-                }
+                default -> throw new AssertionError(order);
             };
         }
     }

@@ -2,6 +2,8 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.bootstrap.ArbiterMark;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.membership.Membership;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -178,7 +180,7 @@ class CopySimulationTest {
         }
     }
 
-    /** The former instance is lost before its heir has a replica, and further ones start. */
+    /** The former instance is lost before its heir votes, and further ones start. */
     @ParameterizedTest
     @MethodSource("seeds")
     void newInstancesWaitForAStoreThatHasStayedInTheFormerArbiter(long seed) {
@@ -196,11 +198,25 @@ class CopySimulationTest {
             Instance first = platform.launch(1, "").getFirst();
             platform.startsConsensus = true;
             platform.await(first.joined);
+            boolean isLearner = seed % 2 == 0;
+            if (isLearner) {
+                first.coordination.start();
+                Membership seen = Membership.get(first.process.system());
+                platform.awaitExactly(() -> Fleet.of(seen.view()).instances().stream()
+                        .anyMatch(each -> each.advertisement().replicaId() != 0
+                                && each.advertisement().arbiterMark() == ArbiterMark.FREE));
+            }
             platform.crash(old);
             first.coordination.start();
             platform.pass(Duration.ofSeconds(1 + random.nextInt(60)));
             real = new ArrayList<>(platform.launch(1 + random.nextInt(2), ""));
-            real.add(first);
+            if (isLearner) {
+                platform.pass(MEETING);
+                assertThat(first.waiting).as(story).doesNotContain("by itself");
+                platform.crash(List.of(first));
+            } else {
+                real.add(first);
+            }
             platform.pass(MEETING);
 
             assertThat(real).as(story).allMatch(each -> each.waiting.contains("start an instance with that arbiter"));

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which nodes have replicas after nodes were removed, replaced or isolated. */
@@ -107,6 +108,19 @@ class SeatsTest {
 
                 assertThat(read(platform, next)).as("after %d ms", millis).isEqualTo("kept");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 8", "20, 0"})
+    void itWaitsOnlyForAMemberWithoutConsensusThatIsNew(int age, int seconds) {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            List<Platform.Instance> first = platform.start(1);
+            platform.startsConsensus = false;
+            platform.await(platform.launch(1, "").getFirst().joined);
+            platform.pass(Duration.ofSeconds(age));
+
+            assertThat(platform.stop(first)).isBetween(Duration.ofSeconds(seconds), Duration.ofSeconds(seconds + 3));
         }
     }
 

@@ -18,6 +18,7 @@ import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.autopilot.HandoverCore;
+import io.murmuration.consensus.bootstrap.ArbiterMark;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
@@ -492,7 +493,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (settings.arbiterUrl().isEmpty()) {
             return Help.NONE;
         }
-        return settings.arbiter().lease().isZero() ? Help.ARBITER : Help.LEASE;
+        // In a move, the new arbiter has no record yet that a survivor could claim.
+        boolean isMoving = fleet.instances().stream()
+                .anyMatch(each -> each.member().isLive() && each.advertisement().arbiterMark() == ArbiterMark.FREE);
+        return isMoving || settings.arbiter().lease().isZero() ? Help.ARBITER : Help.LEASE;
     }
 
     @Override
