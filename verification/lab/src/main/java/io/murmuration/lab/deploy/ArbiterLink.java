@@ -55,6 +55,9 @@ final class ArbiterLink implements ArbiterCalls {
     /** Until when the node may know only a stale record. */
     private long misledNanos = Long.MIN_VALUE;
 
+    /** Whether a call lands that has hung on the volume, where it has its files. */
+    private boolean isLate;
+
     ArbiterLink(Node node) {
         this.node = node;
         world = node.world;
@@ -64,7 +67,7 @@ final class ArbiterLink implements ArbiterCalls {
     }
 
     private boolean lacksVolume() {
-        return world.troubles.lacksVolume(node.place);
+        return !isLate && world.troubles.lacksVolume(node.place);
     }
 
     private MemoryArbiter folder() {
@@ -97,7 +100,11 @@ final class ArbiterLink implements ArbiterCalls {
         } else if (luck == 0 || luck == 1) {
             // The answer is lost, or the call lands after its client has given up.
             world.tally().add(luck == 0 ? Count.ANSWERS_LOST : Count.CALLS_LATE);
-            world.after(luck == 0 ? MILLI : random.nextLong(40 * SECOND), () -> land(call));
+            world.after(luck == 0 ? MILLI : random.nextLong(40 * SECOND), () -> {
+                isLate = true;
+                land(call);
+                isLate = false;
+            });
             fail(2 * MILLI + random.nextLong(3 * SECOND), failed);
         } else {
             long there = random.nextLong(luck == 2 ? 8 * SECOND : 10 * MILLI);

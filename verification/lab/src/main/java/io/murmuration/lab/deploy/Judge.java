@@ -80,6 +80,9 @@ final class Judge {
         /** When faults have last kept it from serving. */
         long unableNanos;
 
+        /** Its place among those that the record has named; 0 without an arbiter. */
+        int generation;
+
         /** Whether it has answered without a lease while its leader could not reach the record. */
         boolean wasUnguarded;
 
@@ -377,6 +380,7 @@ final class Judge {
         world.tally().add(Count.RECOVERIES, recoveries.contains(id) ? 1 : 0);
         world.tally().add(Count.CLUSTERS_FROM_REPLICA, record.state() == ClusterRecord.State.OPEN ? 1 : 0);
         cluster(id).hasInheritedDuty = newest != 0 && byReplica.contains(id) && owesBackup(newest);
+        cluster(id).generation = newest == 0 ? 1 : cluster(newest).generation + 1;
         newest = id;
         cluster(id).unableNanos = world.nowNanos();
     }
@@ -418,7 +422,8 @@ final class Judge {
     void holds(Locker one) {
         for (Locker other : world.lockers) {
             if (other != one && one.holds() && other.holds()) {
-                long former = one.identity == newest ? other.identity : one.identity;
+                boolean isLater = cluster(one.identity).generation > cluster(other.identity).generation;
+                long former = isLater ? other.identity : one.identity;
                 Invariant.ONE_HOLDER.require(
                         one.identity != other.identity && cluster(former).wasUnguarded,
                         () -> one + " has the lock of " + shown(one.identity) + ", and " + other + " that of "

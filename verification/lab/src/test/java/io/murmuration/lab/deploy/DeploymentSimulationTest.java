@@ -36,6 +36,15 @@ class DeploymentSimulationTest {
         assertThat(report.missing()).isEmpty();
     }
 
+    /** A lock of an unguarded cluster outlasts two claims, and a late call outlasts the mount. */
+    @Test
+    void rareRunsKeepTheGuaranteesToo() {
+        for (long seed : new long[] {3_161, 5_409}) {
+            assertThat(SIMULATOR.run(seed, seed, SeedPool.Limits.none()).failures())
+                    .isEmpty();
+        }
+    }
+
     @Test
     void votersHandOverAlsoWithAPausedAutopilotAndAfterTheirPatience() {
         // A voter's backup goes under the mount point, a learner is promoted as the last voter

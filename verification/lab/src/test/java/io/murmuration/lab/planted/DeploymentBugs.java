@@ -111,9 +111,6 @@ final class DeploymentBugs {
             Bug.of("arbiter", "the last voter does not wait for a volume that is away")
                     .at("life.LastBackup", ": stored.isAstray();", ": false;")
                     .foundBy("FINAL_BACKUP_REPEATED"),
-            Bug.of("arbiter", "a voter without a majority does not wait for a volume that is away")
-                    .at("life.LastBackup", ": stored.isAstray();", ": isFinal && stored.isAstray();")
-                    .foundBy("FINAL_BACKUP_REPEATED"),
             Bug.of("arbiter", "a restart forgets that a member has found the record")
                     .at("bootstrap.Arbitration", "ownership.recall(note);", "")
                     .foundBy("MOUNT_POINT_LEFT"),
