@@ -201,6 +201,9 @@ record DeployPlan(
     /** Returns a run whose last replicas stop with entries that they could not apply. */
     static DeployPlan stoppedInOutage(long seed) {
         Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.STOPPED_IN_OUTAGE);
+        if (seed % 2 == 0) {
+            features.add(Feature.UNMOUNTED);
+        }
         return new DeployPlan(seed, 3 + (int) (seed % 3), 3, features, 40 * MILLI, 20 * MILLI, List.of());
     }
 

@@ -199,6 +199,14 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         voters.remove(random.nextInt(voters.size()));
         voters.forEach(this::remove);
         simulation().runUntil(nowNanos() + SECOND);
+        if (plan().has(DeployPlan.Feature.UNMOUNTED)) {
+            note("arbiter", "is unmounted");
+            troubles.unmount(_ -> true);
+            staying().forEach(this::stop);
+            simulation().runUntil(nowNanos() + random.nextLong(20 * SECOND));
+            note("arbiter", "is mounted");
+            troubles.unmount(_ -> false);
+        }
         recreate(true);
         await(this::isReady, () -> staying() + " do not continue from the last backups");
         settle();

@@ -47,9 +47,8 @@ class DeploymentSimulationTest {
 
     @Test
     void votersHandOverAlsoWithAPausedAutopilotAndAfterTheirPatience() {
-        // A voter's backup goes under the mount point, a learner is promoted as the last voter
-        // ends, and an instance stops within its claim.
-        LongStream rare = LongStream.of(480, 576, 723, 874);
+        // A learner is promoted as the last voter ends, and an instance stops within its claim.
+        LongStream rare = LongStream.of(576, 723, 874);
         for (long seed :
                 LongStream.concat(rare, LongStream.range(FIRST, FIRST + SEEDS)).toArray()) {
             SeedRun run = DeployPlan.unassisted(seed).run(Timeline.NONE);
