@@ -305,17 +305,17 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     /** Finds what has followed from a handler that has dropped the result of its unstashing. */
     private void checkNested(TypedActorContext<Object> context, Behavior<Object> next) {
-        boolean isDropped = nested != null && !AkkaStash.isInSameState(nested, next);
-        if (isDropped && !Behavior.isAlive(nested)) {
+        Behavior<Object> dropped = nested == null || AkkaStash.isInSameState(nested, next) ? null : nested;
+        if (dropped != null && !Behavior.isAlive(dropped)) {
             // The actor lives on, as in Akka, which has emptied the stash for that stop.
             if (stashed != null) {
                 stashed.failMissing("an element before it in a stash has stopped its entity");
             }
-        } else if (isDropped && AkkaStash.isWriting(nested)) {
+        } else if (dropped != null && AkkaStash.isWriting(dropped)) {
             // The actor would ignore the end of that write, and use its sequence number again.
             throw new IllegalStateException("a persistent actor has written" + WITHIN_UNSTASHING);
         } else {
-            hasDroppedRestart |= isDropped;
+            hasDroppedRestart |= dropped != null;
         }
         // Only a stop gives the recovery permit back. The next life must find the handler's write.
         if (hasDroppedRestart
