@@ -421,8 +421,10 @@ public final class HandoverCore {
                 node.extended();
             }
             Fleet all = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
-            List<Member> starting =
-                    all.undeclared().stream().filter(node::isNew).toList();
+            // A wait holds the final backup up. Without one, any member is worth it.
+            List<Member> starting = all.undeclared().stream()
+                    .filter(each -> lacksBackups() || node.isNew(each))
+                    .toList();
             Fleet fleet = new Fleet(all.self(), all.instances(), all.clients(), starting);
             Step step = departure.next(status, group, fleet, paused, now);
             if (departure.isRemoved()) {

@@ -238,10 +238,11 @@ public final class Arbitration implements Permit {
      */
     public long mark() {
         ClusterRecord record = calls.record();
+        boolean isMoving = seen.cluster() != 0 && rivals.elsewhere() != 0;
         if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
             long away = problem().isEmpty() || (isSlow() && !calls.hangs()) ? 0 : ArbiterMark.AWAY;
             return ArbiterMark.of(settings.place(), record.store) | away;
-        } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && seen.hasRecord()) {
+        } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && (seen.hasRecord() || isMoving)) {
             return ArbiterMark.FREE;
         } else if (seen.cluster() == 0 && record == null && rivals.elsewhere() != 0) {
             return rivals.elsewhere();

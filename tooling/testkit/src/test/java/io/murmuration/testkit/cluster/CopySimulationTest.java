@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.bootstrap.ArbiterMark;
 import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.membership.Membership;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -209,7 +210,12 @@ class CopySimulationTest {
             platform.crash(old);
             first.coordination.start();
             platform.pass(Duration.ofSeconds(1 + random.nextInt(60)));
-            real = new ArrayList<>(platform.launch(1 + random.nextInt(2), ""));
+            real = new ArrayList<>(
+                    seed % 4 < 2
+                            ? platform.launch(1 + random.nextInt(2), "")
+                            : List.of(platform.restart(
+                                    old.getFirst(),
+                                    new MemoryDirectory(old.getFirst().name()))));
             if (isLearner) {
                 platform.pass(MEETING);
                 assertThat(first.waiting).as(story).doesNotContain("by itself");

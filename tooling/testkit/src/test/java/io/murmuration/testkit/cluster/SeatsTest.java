@@ -9,6 +9,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.membership.Membership;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,9 +114,10 @@ class SeatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 8", "20, 0"})
-    void itWaitsOnlyForAMemberWithoutConsensusThatIsNew(int age, int seconds) {
-        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+    @CsvSource({"true, 1, 8", "true, 20, 0", "false, 20, 8"})
+    void onlyANewMemberWithoutConsensusHoldsAFinalBackupUp(boolean saves, int age, int seconds, @TempDir Path folder) {
+        String arbiter = saves ? "arbiter.url = \"" + folder + "\"" : "";
+        try (Platform platform = new Platform("transient = on\nexpect = 1\n" + arbiter)) {
             List<Platform.Instance> first = platform.start(1);
             platform.startsConsensus = false;
             platform.await(platform.launch(1, "").getFirst().joined);

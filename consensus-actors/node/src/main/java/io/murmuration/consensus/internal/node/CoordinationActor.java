@@ -494,8 +494,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             return Help.NONE;
         }
         // In a move, the new arbiter has no record yet that a survivor could claim.
-        boolean isMoving = fleet.instances().stream()
-                .anyMatch(each -> each.member().isLive() && each.advertisement().arbiterMark() == ArbiterMark.FREE);
+        Fleet.Instance self = fleet.named(fleet.self());
+        boolean isMoving = self != null && self.advertisement().arbiterMark() == ArbiterMark.FREE;
         return isMoving || settings.arbiter().lease().isZero() ? Help.ARBITER : Help.LEASE;
     }
 
