@@ -18,12 +18,12 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +91,7 @@ public final class NodeLife {
     private Fleet fleet = new Fleet("", List.of());
 
     /** When each of its undeclared members was first seen. */
-    private Map<NodeId, Long> undeclaredNanos = Map.of();
+    private Map<NodeId, Long> undeclaredNanos = new LinkedHashMap<>();
 
     private Stage stage = Stage.STAYING;
     private @Nullable NodeAdvertisement presented;
@@ -207,7 +207,9 @@ public final class NodeLife {
         boolean isMember = stay != null && stay.cluster() != 0;
         tick = Duration.ofMillis(Math.max(TICK.toMillis(), isMember ? 2L * discovered.size() : 0));
         fleet = isTransient() ? process.fleet() : fleet;
-        undeclaredNanos = fleet.undeclared().stream().collect(Collectors.toMap(Member::id, this::firstSeenNanos));
+        Map<NodeId, Long> since = new LinkedHashMap<>();
+        fleet.undeclared().forEach(each -> since.put(each.id(), firstSeenNanos(each)));
+        undeclaredNanos = since;
         if (stay == null && readers == 0 && order != Order.STOP && (generations == null || !generations.holdsFiles())) {
             beginStay();
         }
