@@ -88,6 +88,7 @@ public final class Departure {
     private List<Long> lastVoters = List.of();
     private String why = "";
     private boolean removed;
+    private boolean awaitsStart;
     private long term;
     private int leaderChanges;
     private boolean isRestless;
@@ -122,6 +123,11 @@ public final class Departure {
     /** Returns whether the leader has confirmed that the replica is no longer in the group. */
     public boolean isRemoved() {
         return removed;
+    }
+
+    /** Returns whether the last step was to wait for a member that may never start consensus. */
+    public boolean awaitsStart() {
+        return awaitsStart;
     }
 
     /** Membership shows that most voters may answer, so the leader may only be slow. */
@@ -194,6 +200,7 @@ public final class Departure {
     public Step next(GroupStatus status, GroupView group, Fleet fleet, boolean paused, long nowNanos) {
         answeredNanos = nowNanos;
         why = "";
+        awaitsStart = false;
         ReplicaInfo own = group.replica(replica);
         removed = own == null;
         long gossipNanos = Math.min(STRANGER_NANOS, patienceNanos / PART_FOR_GOSSIP);
@@ -391,6 +398,7 @@ public final class Departure {
         for (Member each : fleet.undeclared()) {
             if (nowNanos - beganNanos < patienceNanos / PART_FOR_STARTS
                     && !each.name().equals(fleet.self())) {
+                awaitsStart = true;
                 return waitFor(each.name() + " could take the place of this node, if it starts consensus");
             }
         }

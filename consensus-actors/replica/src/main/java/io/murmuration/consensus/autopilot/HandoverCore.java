@@ -78,6 +78,11 @@ public final class HandoverCore {
             return 0;
         }
 
+        /** Returns whether it stops, and its arbiter fails or has yet to show that it works. */
+        default boolean awaitsArbiter() {
+            return false;
+        }
+
         /** Returns whether the arbiter has the store of this node. Otherwise the node saves it. */
         default boolean hasSaved() {
             return true;
@@ -179,6 +184,11 @@ public final class HandoverCore {
 
     private static final String NO_HEIR = "no heir has shown that it can write backups, so this node writes one";
 
+    private static final String OUTAGE = "the arbiter is away, so this last voter waits for it or for an heir";
+
+    /** The last such part of the time is left for tries of the final backup. */
+    private static final int PART_FOR_TRIES = 4;
+
     /** A group of an application is given to the store within the last such part of the time. */
     private static final int PART_FOR_PARKING = 3;
 
@@ -189,6 +199,11 @@ public final class HandoverCore {
     private long untilNanos;
     private boolean awaited;
     private boolean hasToldOfStart;
+
+    /** Since when the last voter has found its arbiter away; null if it is not. */
+    private @Nullable Long awayNanos;
+
+    private long outageNanos;
 
     /** The first status of the leader in which the replica of the store is removed. */
     private @Nullable GroupStatus removal;
@@ -223,6 +238,11 @@ public final class HandoverCore {
     /** The node needs the store no longer. Until now, a last voter would still hand over. */
     public void await() {
         awaited = true;
+    }
+
+    /** Returns for how long the last voter has waited for an arbiter that is still away. */
+    public long outageNanos() {
+        return outageNanos;
     }
 
     /** Ends the handover where it is, unless it has ended. */
@@ -340,6 +360,7 @@ public final class HandoverCore {
         private String told = "";
         private long sinceNanos;
         private boolean keepsVote;
+        private boolean hasBegunBackup;
 
         /** What the group had committed when this replica was first seen as removed; 0 before. */
         private long removedIndex;
@@ -399,7 +420,10 @@ public final class HandoverCore {
                 case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
                 case REMOVE -> remove(step.replica(), status != null && status.leader() == step.replica());
                 case ASK, WAIT -> {
-                    tell(now);
+                    if (departure.awaitsStart()) {
+                        beginBackup();
+                    }
+                    tell(departure.why(), now);
                     lookLater();
                 }
             }
@@ -421,7 +445,7 @@ public final class HandoverCore {
                 node.extended();
             }
             Fleet all = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
-            // A wait holds the final backup up. Without one, any member is worth it.
+            // A wait costs a second backup. Without an arbiter, any member is worth it.
             List<Member> starting = all.undeclared().stream()
                     .filter(each -> lacksBackups() || node.isNew(each))
                     .toList();
@@ -464,9 +488,17 @@ public final class HandoverCore {
             replica.calls().change(GroupCalls.LEADER, request, SLOW_ANSWER, (done, failure, now) -> lookLater());
         }
 
-        private void tell(long now) {
-            if (!departure.why().equals(reason)) {
-                reason = departure.why();
+        /** A wait for an heir that may never come must not keep the writes from the arbiter. */
+        private void beginBackup() {
+            if (awaited && !hasBegunBackup && node.canSave()) {
+                hasBegunBackup = true;
+                node.hasSaved();
+            }
+        }
+
+        private void tell(String why, long now) {
+            if (!why.equals(reason)) {
+                reason = why;
                 sinceNanos = now;
             } else if (!reason.equals(told) && now - sinceNanos >= TOLD_AFTER_NANOS) {
                 told = reason;
@@ -521,6 +553,9 @@ public final class HandoverCore {
                 lookLater();
             } else if (keepsVote) {
                 end(Outcome.LAST);
+            } else if (awaitsArbiter(now)) {
+                tell(OUTAGE, now);
+                lookLater();
             } else {
                 // A learner that is promoted from now on would be left as one of two voters.
                 keepsVote = true;
@@ -533,6 +568,14 @@ public final class HandoverCore {
                     }
                 });
             }
+        }
+
+        /** A closed log takes no heir, which alone can save the store if the outage lasts. */
+        private boolean awaitsArbiter(long now) {
+            awayNanos = node.awaitsArbiter() ? Objects.requireNonNullElse(awayNanos, now) : null;
+            long forTries = patienceNanos / PART_FOR_TRIES;
+            outageNanos = awayNanos == null ? 0 : Math.min(now - awayNanos, patienceNanos - forTries);
+            return awayNanos != null && untilNanos - now > forTries;
         }
 
         private void leftGroup() {

@@ -239,13 +239,13 @@ public final class Arbitration implements Permit {
     public long mark() {
         ClusterRecord record = calls.record();
         boolean isMoving = seen.cluster() != 0 && rivals.elsewhere() != 0;
-        if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
+        if (rivals.elsewhere() != 0 && (seen.cluster() == 0 || record != null)) {
+            return rivals.elsewhere();
+        } else if (record != null && isCurrent() && whyNoWrite().isEmpty()) {
             long away = problem().isEmpty() || (isSlow() && !calls.hangs()) ? 0 : ArbiterMark.AWAY;
             return ArbiterMark.of(settings.place(), record.store) | away;
         } else if (isUnrecorded() && fileTest.hasPassed() && problem().isEmpty() && (seen.hasRecord() || isMoving)) {
             return ArbiterMark.FREE;
-        } else if (seen.cluster() == 0 && record == null && rivals.elsewhere() != 0) {
-            return rivals.elsewhere();
         }
         return settings.leaseMillis() > 0 && hadRecord() ? ArbiterMark.of(settings.place()) : 0;
     }
@@ -435,6 +435,11 @@ public final class Arbitration implements Permit {
         return record != null && isCurrent() && record.leader != process && record.testedIndex >= index
                 ? record.term
                 : 0;
+    }
+
+    /** Returns whether the arbiter of its record fails, or has yet to answer a call of just now. */
+    public boolean awaitsArbiter(long now) {
+        return phase == Phase.SERVING && expectsRecord() && !(calls.probe(now) && ArbiterMark.usesArbiter(mark()));
     }
 
     private void wrote() {
@@ -828,7 +833,7 @@ public final class Arbitration implements Permit {
     private String seek(long now) {
         String why = grounds.whyNot(seen, seeds, ownership.isFollowed, now);
         why = why.isEmpty() ? effects.whyNotClaim(seen.store()) : why;
-        String beside = phase == Phase.FOUNDING ? rivals.whyNotFound(seen.fleet(), seeds, now) : "";
+        String beside = phase == Phase.FOUNDING ? rivals.whyNotFound(seen.fleet(), seeds, now) : rivals.whyMoved();
         why = why.isEmpty() ? beside : why;
         ClusterRecord record = calls.record();
         boolean mayBuild = now - buildNanos >= 0 && calls.mayCall(now) && calls.hasAnsweredWithin(2 * SECOND, now);

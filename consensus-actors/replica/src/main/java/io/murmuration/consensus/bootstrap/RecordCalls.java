@@ -1,6 +1,7 @@
 package io.murmuration.consensus.bootstrap;
 
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,9 @@ final class RecordCalls {
     private long seenNanos;
 
     private long answeredNanos;
+
+    /** When {@link #probe} was first called; null before that. */
+    private @Nullable Long probedNanos;
 
     /** Since when this version is known, and the arbiter has failed no call. */
     private long unchangedNanos;
@@ -189,6 +193,19 @@ final class RecordCalls {
     /** Returns whether the record has arrived within this time, however long its call took. */
     boolean hasAnsweredWithin(long nanos, long now) {
         return isFresh && now - answeredNanos < nanos;
+    }
+
+    /**
+     * Returns whether the record has just arrived, for a call that was not sent before the first
+     * probe. Otherwise it is read as soon as possible.
+     */
+    boolean probe(long now) {
+        probedNanos = Objects.requireNonNullElse(probedNanos, now);
+        boolean hasAnswered = hasAnsweredWithin(SECOND / 2, now) && seenNanos - probedNanos >= 0;
+        if (!hasAnswered && mayCall(now)) {
+            read(now);
+        }
+        return hasAnswered;
     }
 
     /**

@@ -41,8 +41,11 @@ final class Rivals {
     /** The clusters before its own, as the record had them when it was last there. */
     private List<Long> replaced = List.of();
 
-    /** The mark by which a member has shown a record while this node had none; 0 for none. */
+    /** The mark by which a member has shown that the store is in another arbiter; 0 for none. */
     private long elsewhere;
+
+    /** The version of the record beside which that was seen; null if there was no record. */
+    private @Nullable String elsewhereVersion;
 
     /** When this node has first seen a cluster without having a record; null before that. */
     private @Nullable Long metNanos;
@@ -65,13 +68,11 @@ final class Rivals {
         ClusterRecord record = calls.record();
         if (record != null) {
             replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
-            elsewhere = 0;
+            rememberMoveBack(record, seen);
             return;
         }
-        List<Instance> live = seen.fleet().instances().stream()
-                .filter(each -> each.member().isLive()
-                        && !each.name().equals(seen.fleet().self()))
-                .toList();
+        elsewhereVersion = null;
+        List<Instance> live = liveOthers(seen.fleet());
         if (live.stream().anyMatch(each -> clusterOf(each) != 0)) {
             metNanos = Objects.requireNonNullElse(metNanos, now);
             awaitsSeeds = now - metNanos < SEEDS_NANOS;
@@ -90,6 +91,43 @@ final class Rivals {
             long shown = mark == ArbiterMark.FREE ? mark : ArbiterMark.placeOf(mark);
             elsewhere = shown != 0 && !isHere(shown) ? shown : elsewhere;
         }
+    }
+
+    /**
+     * After a move and back, the record is old, and its cluster has gone on in another arbiter. A
+     * member with another URL of this arbiter looks the same, but then the record has its place.
+     */
+    private void rememberMoveBack(ClusterRecord record, Situation seen) {
+        boolean needsBackup = seen.lastIndex() == 0 && record.isOpenFor(record.cluster);
+        elsewhere = needsBackup && Objects.equals(elsewhereVersion, calls.version()) ? elsewhere : 0;
+        elsewhereVersion = calls.version();
+        if (!needsBackup) {
+            return;
+        }
+        List<Long> places = liveOthers(seen.fleet()).stream()
+                .filter(each -> clusterOf(each) == 0 || clusterOf(each) == record.cluster)
+                .map(each -> ArbiterMark.placeOf(each.advertisement().arbiterMark()))
+                .filter(shown -> shown != 0)
+                .toList();
+        long written = ArbiterMark.of(record.place);
+        if (places.stream().noneMatch(shown -> isHere(shown) || ArbiterMark.haveSamePlace(shown, written))) {
+            elsewhere = places.isEmpty() ? elsewhere : places.getFirst();
+        }
+    }
+
+    private static List<Instance> liveOthers(Fleet fleet) {
+        return fleet.instances().stream()
+                .filter(each -> each.member().isLive() && !each.name().equals(fleet.self()))
+                .toList();
+    }
+
+    /** Returns why the backups of its own record are too old for a claim; else empty. */
+    String whyMoved() {
+        return elsewhere == 0 || calls.record() == null
+                ? ""
+                : "this node does not continue from its old backup, as the former instances have gone on in another"
+                        + " arbiter: replace the new instances by ones with that arbiter. To give the later writes up,"
+                        + " stop all new instances, and start them again";
     }
 
     /** Returns the mark of a newcomer, by which later ones learn where the store has stayed. */
@@ -242,7 +280,7 @@ final class Rivals {
         }
         Instance last = inWay;
         if (last == null || record == null || now - inWayNanos >= RETURN_NANOS || record.isOver(clusterOf(last))) {
-            return "";
+            return whyMoved();
         }
         return "this node waits, as " + runs(last) + ", which its record does not name. If that is a trial, or has"
                 + " begun without its volume, stop its instances. Otherwise mount the volume of this node"

@@ -157,6 +157,10 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return term;
     }
 
+    boolean awaitsArbiter() {
+        return !life.isChangingFiles() && core.awaitsArbiter(process.nowNanos());
+    }
+
     /** Returns false while this node writes a backup, or waits to try again. */
     boolean hasSaved() {
         LocalReplicas replicas = life.replicas();

@@ -51,6 +51,10 @@ final class Handover implements HandoverCore.Node {
         return Objects.requireNonNull(outcome);
     }
 
+    long outageNanos() {
+        return core.outageNanos();
+    }
+
     @Override
     public void ended(Outcome reached) {
         outcome = reached;
@@ -112,6 +116,12 @@ final class Handover implements HandoverCore.Node {
     public long termOfHeirAfter(long index) {
         Generations generations = life.generationsInStop();
         return generations == null ? 0 : generations.termOfHeirAfter(index);
+    }
+
+    @Override
+    public boolean awaitsArbiter() {
+        Generations generations = life.generationsInStop();
+        return generations != null && generations.awaitsArbiter();
     }
 
     @Override

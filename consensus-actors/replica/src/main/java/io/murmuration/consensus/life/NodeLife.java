@@ -583,8 +583,9 @@ public final class NodeLife {
             });
             return;
         }
-        // No other node has the latest writes of the last voter, so it gets its whole patience.
-        long untilNanos = isLast ? process.nowNanos() + stopPatience.toNanos() : triesUntilNanos;
+        // No other node has the latest writes of the last voter, so an outage gets all patience.
+        long leftNanos = stopPatience.toNanos() - (handover == null ? 0 : handover.outageNanos());
+        long untilNanos = isLast ? process.nowNanos() + leftNanos : triesUntilNanos;
         // The backup needs no log, so it begins before they close: their disk may hang.
         new LastBackup(process, last, isLast, untilNanos, progress)
                 .store(stored -> stopReplicas(() -> {

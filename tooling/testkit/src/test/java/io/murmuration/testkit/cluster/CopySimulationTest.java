@@ -2,10 +2,6 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.consensus.bootstrap.ArbiterMark;
-import io.murmuration.consensus.bootstrap.Fleet;
-import io.murmuration.consensus.log.MemoryDirectory;
-import io.murmuration.membership.Membership;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -145,90 +140,6 @@ class CopySimulationTest {
             mount("volume");
             platform.pass(MEETING);
 
-            judgeRealStore();
-        }
-    }
-
-    /** The former instance is stopped while its heir is only a member. */
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void aMoveToAnotherArbiterOutlastsAnEarlyStop(long seed) {
-        random = new SplittableRandom(seed);
-        setting = random.nextBoolean() ? "backup.dir" : "arbiter.url";
-        story = "seed " + seed + ", " + setting;
-        String former = "murmuration.consensus." + folder("former");
-        platform = new Platform("transient = on\nexpect = 1\n" + folder("volume"));
-        try (Platform _ = platform) {
-            List<Instance> old = platform.start(1, former);
-            platform.await(old.getFirst().coordination.kv().put("before the move", "real"));
-            acknowledged.add("before the move");
-            platform.startsConsensus = random.nextBoolean();
-            real = platform.launch(1, "");
-            platform.startsConsensus = true;
-            Instance first = real.getFirst();
-            Membership seen = Membership.get(first.process.system());
-            platform.awaitExactly(() -> seen.view().members().size() == 2);
-            platform.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(9))));
-
-            CompletionStage<?> stopped = old.getFirst().process.leave();
-            platform.pass(Duration.ofMillis(random.nextInt(5_000)));
-            first.coordination.start();
-            platform.await(stopped);
-            platform.crash(old);
-            platform.pass(MEETING);
-
-            judgeRealStore();
-        }
-    }
-
-    /** The former instance is lost before its heir votes, and further ones start. */
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void newInstancesWaitForAStoreThatHasStayedInTheFormerArbiter(long seed) {
-        random = new SplittableRandom(seed);
-        setting = random.nextBoolean() ? "backup.dir" : "arbiter.url";
-        story = "seed " + seed + ", " + setting;
-        String former = "murmuration.consensus." + folder("former");
-        platform = new Platform("transient = on\nexpect = 1\nbackup.every = 5 s\n" + folder("volume"));
-        try (Platform _ = platform) {
-            List<Instance> old = platform.start(1, former);
-            platform.await(old.getFirst().coordination.kv().put("before the move", "real"));
-            acknowledged.add("before the move");
-            platform.pass(Duration.ofSeconds(10));
-            platform.startsConsensus = false;
-            Instance first = platform.launch(1, "").getFirst();
-            platform.startsConsensus = true;
-            platform.await(first.joined);
-            boolean isLearner = seed % 2 == 0;
-            if (isLearner) {
-                first.coordination.start();
-                Membership seen = Membership.get(first.process.system());
-                platform.awaitExactly(() -> Fleet.of(seen.view()).instances().stream()
-                        .anyMatch(each -> each.advertisement().replicaId() != 0
-                                && each.advertisement().arbiterMark() == ArbiterMark.FREE));
-            }
-            platform.crash(old);
-            first.coordination.start();
-            platform.pass(Duration.ofSeconds(1 + random.nextInt(60)));
-            real = new ArrayList<>(
-                    seed % 4 < 2
-                            ? platform.launch(1 + random.nextInt(2), "")
-                            : List.of(platform.restart(
-                                    old.getFirst(),
-                                    new MemoryDirectory(old.getFirst().name()))));
-            if (isLearner) {
-                platform.pass(MEETING);
-                assertThat(first.waiting).as(story).doesNotContain("by itself");
-                platform.crash(List.of(first));
-            } else {
-                real.add(first);
-            }
-            platform.pass(MEETING);
-
-            assertThat(real).as(story).allMatch(each -> each.waiting.contains("start an instance with that arbiter"));
-            old = platform.start(1, former);
-            platform.pass(MEETING);
-            platform.stop(old);
             judgeRealStore();
         }
     }

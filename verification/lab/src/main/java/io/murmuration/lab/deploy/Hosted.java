@@ -39,6 +39,7 @@ final class Hosted implements LocalReplicas {
     private boolean isMade;
     private boolean isSaving;
     private boolean isSaved;
+    private long savedIndex;
     private long saveNanos;
 
     Hosted(Node node, Permit permit) {
@@ -107,9 +108,11 @@ final class Hosted implements LocalReplicas {
     @Override
     public boolean hasSaved(ReplicaFacts store) {
         Replica own = node.replica;
+        isSaved &= savedIndex >= store.lastIndex();
         if (own != null && !isSaving && !isSaved && node.world.nowNanos() >= saveNanos) {
             ArbiterLink arbiter = Objects.requireNonNull(node.arbiter);
             isSaving = true;
+            savedIndex = store.lastIndex();
             arbiter.save(arbiter.backupOf(own.cluster, own.core.freeze(), false), false, stored -> {
                 isSaving = false;
                 isSaved = stored != null;

@@ -1,0 +1,265 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.bootstrap.ArbiterMark;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.membership.Membership;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The only instance goes before its heir is ready, while the arbiter is away or being moved. The
+ * store keeps its writes, or the new instances say where those are and found no other.
+ */
+@Tag("cluster")
+@Tag("slow")
+@Tag("simulations")
+class HeirSimulationTest {
+
+    /** In this time, a new instance claims a store whose leader has gone. */
+    private static final Duration CLAIM = Duration.ofSeconds(45);
+
+    @TempDir
+    private Path top;
+
+    private final List<String> acknowledged = new ArrayList<>();
+    private SplittableRandom random;
+    private Platform platform;
+    private String setting;
+    private String story;
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("murmuration.seeds", 40) / 10);
+    }
+
+    @AfterEach
+    void close() {
+        platform.close();
+    }
+
+    /** The former instance is stopped while its heir is only a member. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aMoveToAnotherArbiterOutlastsAnEarlyStop(long seed) throws IOException {
+        begin(seed, "1 h");
+        Instance old = startAndWrite(arbiter("former"));
+        platform.startsConsensus = random.nextBoolean();
+        Instance heir = platform.launch(1, "").getFirst();
+        platform.startsConsensus = true;
+        platform.awaitExactly(() -> viewOf(heir).view().members().size() == 2);
+        platform.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(9))));
+
+        CompletionStage<?> stopped = old.process.leave();
+        platform.pass(Duration.ofMillis(random.nextInt(5_000)));
+        heir.coordination.start();
+        awaitEnd(old, stopped);
+        platform.pass(CLAIM);
+
+        judge(List.of(heir), "");
+    }
+
+    /** The former instance is lost before its heir votes, and further ones start. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void newInstancesWaitForAStoreThatHasStayedInTheFormerArbiter(long seed) throws IOException {
+        begin(seed, "5 s");
+        Instance old = startAndWrite(arbiter("former"));
+        platform.pass(Duration.ofSeconds(10));
+        Instance first = startMember();
+        boolean isLearner = seed % 2 == 0;
+        if (isLearner) {
+            first.coordination.start();
+            awaitMember(
+                    first,
+                    each -> each.advertisement().replicaId() != 0
+                            && each.advertisement().arbiterMark() == ArbiterMark.FREE);
+        }
+        platform.crash(List.of(old));
+        first.coordination.start();
+        platform.pass(Duration.ofSeconds(1 + random.nextInt(60)));
+        List<Instance> waiting = new ArrayList<>(
+                seed % 4 < 2
+                        ? platform.launch(1 + random.nextInt(2), "")
+                        : List.of(platform.restart(old, new MemoryDirectory(old.name()))));
+        if (isLearner) {
+            platform.pass(CLAIM);
+            assertThat(first.waiting).as(story).doesNotContain("by itself");
+            platform.crash(List.of(first));
+        } else {
+            waiting.add(first);
+        }
+        platform.pass(CLAIM);
+
+        assertThat(waiting).as(story).allMatch(each -> each.waiting.contains("start an instance with that arbiter"));
+        List<Instance> remedy = platform.start(1, arbiter("former"));
+        platform.pass(CLAIM);
+        platform.stop(remedy);
+        judge(waiting, "");
+    }
+
+    /**
+     * The store has moved on, and its instance is lost as one with the first arbiter starts. An
+     * instance that has only used another path to that arbiter must not hold the claim up.
+     */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aCrashInAMoveBackDoesNotReviveTheOldBackup(long seed) throws IOException {
+        begin(seed, "5 s");
+        boolean isSame = seed % 2 == 0;
+        String other = arbiter(isSame ? "volume" : "other");
+        Instance old = startAndWrite("");
+        Instance moved = platform.start(1, other).getFirst();
+        platform.stop(List.of(old));
+        platform.pass(Duration.ofSeconds(10));
+        write(moved);
+        platform.pass(Duration.ofSeconds(15));
+        Instance first = startMember();
+        platform.crash(List.of(moved));
+        first.coordination.start();
+        platform.pass(Duration.ofSeconds(1 + random.nextInt(40)));
+        List<Instance> back = new ArrayList<>(platform.launch(random.nextInt(3), ""));
+        back.add(first);
+        platform.pass(CLAIM.multipliedBy(2));
+
+        if (!isSame) {
+            assertThat(back).as(story).allMatch(each -> each.waiting.contains("gone on in another arbiter"));
+            platform.stop(back);
+            back = platform.start(1, other);
+        }
+        judge(back, isSame ? "" : other);
+    }
+
+    /** A platform that evicts the only instance starts the next one at the same time. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theLastVoterTakesAnHeirThatStartsDuringItsStopInAnOutage(long seed) throws IOException {
+        begin(seed, "1 h");
+        Instance old = startAndWrite("");
+        unmount();
+        platform.pass(Duration.ofSeconds(seed % 2 == 0 ? 0 : random.nextInt(40)));
+
+        CompletionStage<?> stopped = old.process.leave();
+        platform.pass(Duration.ofMillis(random.nextInt(12_000)));
+        List<Instance> heir = platform.launch(1, "");
+        awaitEnd(old, stopped);
+        mount("volume");
+        platform.pass(CLAIM);
+
+        judge(heir, "");
+    }
+
+    /** The last voter waits for a member that never starts consensus, and loses its arbiter. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aWaitForAnHeirKeepsNoWriteFromTheArbiter(long seed) throws IOException {
+        begin(seed, "1 h");
+        Instance old = startAndWrite("");
+        Instance member = startMember();
+        platform.pass(Duration.ofSeconds(2));
+        write(old);
+
+        CompletionStage<?> stopped = old.process.leave();
+        platform.pass(Duration.ofSeconds(2 + random.nextInt(5)));
+        unmount();
+        awaitEnd(old, stopped);
+        platform.stop(List.of(member));
+        mount("volume");
+
+        judge(platform.start(1), "");
+    }
+
+    private void begin(long seed, String backupEvery) throws IOException {
+        random = new SplittableRandom(seed);
+        setting = random.nextBoolean() ? "backup.dir" : "arbiter.url";
+        story = "seed " + seed + ", " + setting;
+        Files.createDirectory(top.resolve("volume"));
+        mount("volume");
+        platform = new Platform("transient = on\nexpect = 1\nbackup.every = " + backupEvery + "\n" + folder("mount"));
+    }
+
+    private String folder(String name) {
+        return setting + " = \"" + top.resolve(name) + "\"\n";
+    }
+
+    private String arbiter(String name) {
+        return "murmuration.consensus." + folder(name);
+    }
+
+    private void mount(String name) throws IOException {
+        Files.deleteIfExists(top.resolve("mount"));
+        Files.createSymbolicLink(top.resolve("mount"), top.resolve(name));
+    }
+
+    /** Leaves a path that fails, or with a lease also a mount point that is empty. */
+    private void unmount() throws IOException {
+        if (setting.equals("arbiter.url") && random.nextBoolean()) {
+            Files.createDirectory(top.resolve("outage"));
+        } else {
+            Files.createFile(top.resolve("outage"));
+        }
+        mount("outage");
+    }
+
+    private Instance startAndWrite(String more) {
+        Instance instance = platform.start(1, more).getFirst();
+        write(instance);
+        return instance;
+    }
+
+    private void write(Instance instance) {
+        String key = "key " + acknowledged.size();
+        platform.await(instance.coordination.kv().put(key, "written"));
+        acknowledged.add(key);
+    }
+
+    /** Starts an instance that has joined the others, but has not started consensus. */
+    private Instance startMember() {
+        platform.startsConsensus = false;
+        Instance member = platform.launch(1, "").getFirst();
+        platform.startsConsensus = true;
+        platform.await(member.joined);
+        return member;
+    }
+
+    private static Membership viewOf(Instance instance) {
+        return Membership.get(instance.process.system());
+    }
+
+    private void awaitMember(Instance seer, Predicate<Fleet.Instance> wanted) {
+        platform.awaitExactly(
+                () -> Fleet.of(viewOf(seer).view()).instances().stream().anyMatch(wanted));
+    }
+
+    private void awaitEnd(Instance leaver, CompletionStage<?> stopped) {
+        platform.await(stopped);
+        platform.crash(List.of(leaver));
+    }
+
+    /** These instances serve, and a cluster that follows them has every write. */
+    private void judge(List<Instance> serving, String more) {
+        serving.forEach(this::write);
+        platform.stop(platform.running);
+        Instance next = platform.start(1, more).getFirst();
+        for (String key : acknowledged) {
+            assertThat(platform.await(next.coordination.kv().get(key)))
+                    .as("%s: the store has %s", story, key)
+                    .isPresent();
+        }
+    }
+}
