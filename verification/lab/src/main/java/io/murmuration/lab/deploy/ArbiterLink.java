@@ -37,6 +37,9 @@ final class ArbiterLink implements ArbiterCalls {
     /** Until when a fault has held a call up. */
     long troubleNanos = Long.MIN_VALUE;
 
+    /** When the last series of such faults has begun. */
+    long outageNanos = Long.MAX_VALUE;
+
     boolean hasWorked;
     boolean owesBackup;
 
@@ -93,7 +96,7 @@ final class ArbiterLink implements ArbiterCalls {
         SplittableRandom random = node.random;
         int luck = world.troubles.isArbiterShaky() ? random.nextInt(6) : -1;
         if (lacksVolume()) {
-            troubleNanos = Math.max(troubleNanos, world.nowNanos() + MILLI);
+            troubleFor(MILLI);
             node.after(MILLI, land(call));
         } else if (!world.troubles.reachesArbiter(node.place)) {
             fail(random.nextBoolean() ? MILLI : random.nextLong(15 * SECOND), failed);
@@ -110,14 +113,20 @@ final class ArbiterLink implements ArbiterCalls {
             long there = random.nextLong(luck == 2 ? 8 * SECOND : 10 * MILLI);
             long back = random.nextLong(luck == 3 ? 8 * SECOND : 10 * MILLI);
             if (luck == 2 || luck == 3) {
-                troubleNanos = Math.max(troubleNanos, world.nowNanos() + there + back);
+                troubleFor(there + back);
             }
             world.after(there, () -> node.after(back, land(call)));
         }
     }
 
+    /** A node calls its arbiter at least every five seconds. */
+    private void troubleFor(long nanos) {
+        outageNanos = troubleNanos < world.nowNanos() - 6 * SECOND ? world.nowNanos() : outageNanos;
+        troubleNanos = Math.max(troubleNanos, world.nowNanos() + nanos);
+    }
+
     private void fail(long afterNanos, Consumer<String> failed) {
-        troubleNanos = Math.max(troubleNanos, world.nowNanos() + afterNanos);
+        troubleFor(afterNanos);
         node.after(afterNanos, () -> failed.accept("it does not answer"));
     }
 
@@ -176,7 +185,7 @@ final class ArbiterLink implements ArbiterCalls {
 
     private void mislead(Optional<Arbiter.Stored> stale, Answers answers) {
         world.tally().add(Count.READS_STALE);
-        troubleNanos = Math.max(troubleNanos, world.nowNanos() + MILLI);
+        troubleFor(MILLI);
         misledNanos = Long.MAX_VALUE;
         node.after(MILLI, () -> show(stale, answers));
     }

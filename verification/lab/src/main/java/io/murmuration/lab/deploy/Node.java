@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -177,8 +178,10 @@ final class Node extends Host implements NodeProcess {
 
     /** The last voter ends without a final backup in its arbiter. */
     void gaveFinalUp(long firstTryNanos) {
+        // It may have waited for the arbiter with an open log before that try.
+        long waitNanos = Math.min(firstTryNanos, Math.max(stopNanos, Objects.requireNonNull(arbiter).outageNanos));
         Invariant.FINAL_BACKUP_REPEATED.require(
-                world.nowNanos() - firstTryNanos >= patienceNanos * 9 / 10 - DeployPlan.SECOND,
+                world.nowNanos() - waitNanos >= patienceNanos * 9 / 10 - DeployPlan.SECOND,
                 () -> this + " has given its final backup up");
     }
 
