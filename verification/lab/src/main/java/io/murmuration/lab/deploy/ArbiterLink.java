@@ -282,7 +282,9 @@ final class ArbiterLink implements ArbiterCalls {
     void backUp(Replica leader) {
         if (whyNoBackup.isEmpty()) {
             Backup backup = backupOf(leader.cluster, leader.core.freeze(), false);
-            save(() -> astrayScheduled.saveScheduled(backups(), () -> write(backup, false)), stored -> {
+            AstrayBackup.Writer file = () -> write(backup, false);
+            // Only the file lands late. The node writes one such backup at a time.
+            save(() -> isLate ? file.write() : astrayScheduled.saveScheduled(backups(), file), stored -> {
                 if (stored != null) {
                     node.life.saved(stored);
                 } else {

@@ -36,10 +36,10 @@ class DeploymentSimulationTest {
         assertThat(report.missing()).isEmpty();
     }
 
-    /** A lock of an unguarded cluster outlasts two claims, and a late call outlasts the mount. */
+    /** A lock of an unguarded cluster outlasts two claims, and late calls outlast the mount. */
     @Test
     void rareRunsKeepTheGuaranteesToo() {
-        for (long seed : new long[] {3_161, 5_409}) {
+        for (long seed : new long[] {378, 3_161, 5_409}) {
             assertThat(SIMULATOR.run(seed, seed, SeedPool.Limits.none()).failures())
                     .isEmpty();
         }
