@@ -58,7 +58,7 @@ class CopySimulationTest {
     private int keys;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("murmuration.seeds", 40) / 8);
+        return SeedRange.oneFor(8);
     }
 
     @ParameterizedTest

@@ -63,7 +63,7 @@ class CrashLoopSimulationTest {
     private boolean isSplit;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("murmuration.seeds", 40) / 10);
+        return SeedRange.oneFor(10);
     }
 
     private EntityRef<Command> entity(Instance at, String type, int id) {

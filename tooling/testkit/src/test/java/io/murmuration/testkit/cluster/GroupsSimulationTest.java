@@ -27,8 +27,7 @@ class GroupsSimulationTest {
     private Path folder;
 
     static LongStream seeds() {
-        long first = Long.getLong("murmuration.seed", 1);
-        return LongStream.range(first, first + Math.max(1, Long.getLong("murmuration.seeds", 40) / 10));
+        return SeedRange.oneFor(10);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -45,7 +45,7 @@ class HeirSimulationTest {
     private String story;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("murmuration.seeds", 40) / 10);
+        return SeedRange.oneFor(10);
     }
 
     @AfterEach

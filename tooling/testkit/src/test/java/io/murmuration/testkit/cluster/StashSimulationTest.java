@@ -500,7 +500,7 @@ class StashSimulationTest {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("murmuration.seeds", 40) / 4);
+        return SeedRange.oneFor(4);
     }
 
     @ParameterizedTest
