@@ -88,7 +88,7 @@ public final class Departure {
     private List<Long> lastVoters = List.of();
     private String why = "";
     private boolean removed;
-    private boolean awaitsStart;
+    private boolean awaitsMember;
     private long term;
     private int leaderChanges;
     private boolean isRestless;
@@ -125,9 +125,9 @@ public final class Departure {
         return removed;
     }
 
-    /** Returns whether the last step was to wait for a member that may never start consensus. */
-    public boolean awaitsStart() {
-        return awaitsStart;
+    /** Returns whether the last step was to wait for a member that may never become an heir. */
+    public boolean awaitsMember() {
+        return awaitsMember;
     }
 
     /** Membership shows that most voters may answer, so the leader may only be slow. */
@@ -200,7 +200,7 @@ public final class Departure {
     public Step next(GroupStatus status, GroupView group, Fleet fleet, boolean paused, long nowNanos) {
         answeredNanos = nowNanos;
         why = "";
-        awaitsStart = false;
+        awaitsMember = false;
         ReplicaInfo own = group.replica(replica);
         removed = own == null;
         long gossipNanos = Math.min(STRANGER_NANOS, patienceNanos / PART_FOR_GOSSIP);
@@ -398,7 +398,7 @@ public final class Departure {
         for (Member each : fleet.undeclared()) {
             if (nowNanos - beganNanos < patienceNanos / PART_FOR_STARTS
                     && !each.name().equals(fleet.self())) {
-                awaitsStart = true;
+                awaitsMember = true;
                 return waitFor(each.name() + " could take the place of this node, if it starts consensus");
             }
         }
@@ -406,6 +406,7 @@ public final class Departure {
             if (each.member().state() == MemberState.DEAD
                     && each.stage() == Stage.STAYING
                     && stayers.contains(each.name())) {
+                awaitsMember = true;
                 return waitFor(each.name() + " could take the place of this node, and may only be paused");
             }
             if (each.member().isLive()

@@ -420,7 +420,7 @@ public final class HandoverCore {
                 case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
                 case REMOVE -> remove(step.replica(), status != null && status.leader() == step.replica());
                 case ASK, WAIT -> {
-                    if (departure.awaitsStart()) {
+                    if (departure.awaitsMember()) {
                         beginBackup();
                     }
                     tell(departure.why(), now);
@@ -490,7 +490,7 @@ public final class HandoverCore {
 
         /** A wait for an heir that may never come must not keep the writes from the arbiter. */
         private void beginBackup() {
-            if (awaited && !hasBegunBackup && node.canSave()) {
+            if (awaited && !node.awaitsArbiter() && !hasBegunBackup && node.canSave()) {
                 hasBegunBackup = true;
                 node.hasSaved();
             }

@@ -47,6 +47,15 @@ public final class ArbiterMark {
         return mark & (PLACE | PLACE_DETAIL);
     }
 
+    /** Returns the mark of a node whose record is old, as its cluster has gone to that place. */
+    static long movedTo(long mark) {
+        return placeOf(mark) | AWAY;
+    }
+
+    static boolean isMoved(long mark) {
+        return mark != FREE && mark == movedTo(mark);
+    }
+
     /** No field is 0, which stands for a missing one. */
     private static long field(long value, long mask) {
         int shift = Long.numberOfTrailingZeros(mask);
@@ -72,14 +81,18 @@ public final class ArbiterMark {
         return agree(one, other, PLACE, PLACE_DETAIL);
     }
 
+    static boolean haveSameStore(long one, long other) {
+        return agree(one, other, STORE, STORE_DETAIL);
+    }
+
     /** Returns whether both nodes find the record of one store, in one place. */
     public static boolean haveSameRecord(long one, long other) {
-        return findsRecord(one) && haveSamePlace(one, other) && agree(one, other, STORE, STORE_DETAIL);
+        return findsRecord(one) && haveSamePlace(one, other) && haveSameStore(one, other);
     }
 
     /** Returns whether the first node finds a record of that store, or any in that place. */
     static boolean haveSameStoreOrPlace(long one, long other) {
-        return findsRecord(one) && (haveSamePlace(one, other) || agree(one, other, STORE, STORE_DETAIL));
+        return findsRecord(one) && (haveSamePlace(one, other) || haveSameStore(one, other));
     }
 
     private static boolean agree(long one, long other, long hash, long detail) {

@@ -308,8 +308,11 @@ public final class Arbitration implements Permit {
     }
 
     @Override
-    public String whyNoCommands() {
-        String why = calls.whyForming(seen.cluster(), settings.firstVoters());
+    public String whyNoCommands(boolean isStore) {
+        String why = isStore ? calls.whyForming(seen.cluster(), settings.firstVoters()) : "";
+        if (calls.awaitsProbe() || (calls.isProbed() && !problem().isEmpty())) {
+            why = "the last voter stops, and takes no writes that it may be unable to save";
+        }
         return why.isEmpty() || problem().isEmpty() ? why : why + "; the arbiter does not work: " + problem();
     }
 
@@ -710,7 +713,7 @@ public final class Arbitration implements Permit {
             }
         }
         if (isForming()) {
-            return whyNoCommands();
+            return whyNoCommands(true);
         }
         if (!hasTested) {
             testIfDue(now);

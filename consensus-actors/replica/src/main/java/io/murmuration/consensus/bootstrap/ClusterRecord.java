@@ -101,9 +101,6 @@ public final class ClusterRecord {
     /** The process of that leader. Only the copy of a disk makes a second one in a term. */
     long leader;
 
-    /** The hash by which that leader names this arbiter, which others may reach by other URLs. */
-    int place;
-
     /** Of an entry that was committed by then, and so is in the log of each later leader. */
     long index;
 
@@ -412,9 +409,6 @@ public final class ClusterRecord {
         lines.add("began " + beganMicros);
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
-        if (place != 0) {
-            lines.add("place " + Integer.toHexString(place));
-        }
         lines.add("index " + index);
         if (renewals != 0) {
             lines.add("renewals " + renewals);
@@ -493,7 +487,6 @@ public final class ClusterRecord {
             case "tested" -> testedIndex = number(words[1]);
             case "term" -> term = number(words[1]);
             case "leader" -> leader = id(words[1]);
-            case "place" -> place = Integer.parseUnsignedInt(words[1], 16);
             case "lease" -> {
                 leaseMillis = number(words[1]);
                 waitMillis = number(words[2]);

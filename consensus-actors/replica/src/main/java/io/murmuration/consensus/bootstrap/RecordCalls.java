@@ -201,11 +201,20 @@ final class RecordCalls {
      */
     boolean probe(long now) {
         probedNanos = Objects.requireNonNullElse(probedNanos, now);
-        boolean hasAnswered = hasAnsweredWithin(SECOND / 2, now) && seenNanos - probedNanos >= 0;
+        boolean hasAnswered = hasAnsweredWithin(SECOND / 2, now) && !awaitsProbe();
         if (!hasAnswered && mayCall(now)) {
             read(now);
         }
         return hasAnswered;
+    }
+
+    boolean isProbed() {
+        return probedNanos != null;
+    }
+
+    /** Returns whether there was a probe, and no call has found the record since the first. */
+    boolean awaitsProbe() {
+        return probedNanos != null && seenNanos - probedNanos < 0;
     }
 
     /**

@@ -105,7 +105,6 @@ final class Renewal {
         ClusterRecord next = record.copy();
         next.term = term;
         next.leader = process;
-        next.place = settings.place();
         next.testedIndex = testedIndex;
         // A backup may be newer than these facts.
         next.index = Math.max(Math.max(record.index, store.appliedIndex()), backup == null ? 0 : backup.index());

@@ -94,25 +94,31 @@ final class Rivals {
     }
 
     /**
-     * After a move and back, the record is old, and its cluster has gone on in another arbiter. A
-     * member with another URL of this arbiter looks the same, but then the record has its place.
+     * A move begins a record of another store, and leaves the old one behind. A claim of that
+     * without a log must not take its backup for the newest if the cluster has gone on elsewhere.
      */
     private void rememberMoveBack(ClusterRecord record, Situation seen) {
-        boolean needsBackup = seen.lastIndex() == 0 && record.isOpenFor(record.cluster);
+        boolean needsBackup = seen.lastIndex() == 0 || record.cluster != seen.cluster();
         elsewhere = needsBackup && Objects.equals(elsewhereVersion, calls.version()) ? elsewhere : 0;
         elsewhereVersion = calls.version();
         if (!needsBackup) {
             return;
         }
-        List<Long> places = liveOthers(seen.fleet()).stream()
-                .filter(each -> clusterOf(each) == 0 || clusterOf(each) == record.cluster)
-                .map(each -> ArbiterMark.placeOf(each.advertisement().arbiterMark()))
-                .filter(shown -> shown != 0)
-                .toList();
-        long written = ArbiterMark.of(record.place);
-        if (places.stream().noneMatch(shown -> isHere(shown) || ArbiterMark.haveSamePlace(shown, written))) {
-            elsewhere = places.isEmpty() ? elsewhere : places.getFirst();
+        long own = ArbiterMark.of(place, record.store);
+        long shown = elsewhere;
+        for (Instance each : liveOthers(seen.fleet())) {
+            long mark = each.advertisement().arbiterMark();
+            long cluster = clusterOf(each);
+            boolean findsRecord = ArbiterMark.findsRecord(mark)
+                    && cluster != 0
+                    && (cluster == record.cluster || cluster == seen.cluster());
+            if (findsRecord && ArbiterMark.haveSameStore(mark, own)) {
+                return;
+            } else if ((findsRecord || ArbiterMark.isMoved(mark)) && !isHere(mark)) {
+                shown = ArbiterMark.movedTo(mark);
+            }
         }
+        elsewhere = shown;
     }
 
     private static List<Instance> liveOthers(Fleet fleet) {
@@ -126,8 +132,8 @@ final class Rivals {
         return elsewhere == 0 || calls.record() == null
                 ? ""
                 : "this node does not continue from its old backup, as the former instances have gone on in another"
-                        + " arbiter: replace the new instances by ones with that arbiter. To give the later writes up,"
-                        + " stop all new instances, and start them again";
+                        + " arbiter: stop all new instances, and start ones with the arbiter that the former ones had."
+                        + " To give the later writes up, stop all new instances, and start them again";
     }
 
     /** Returns the mark of a newcomer, by which later ones learn where the store has stayed. */

@@ -886,7 +886,7 @@ public final class GroupReplica {
         return StatusReport.of(context, snapshots, quorum.isKept());
     }
 
-    /** Returns for what the store of a new cluster waits; empty if for nothing. */
+    /** Returns why this group takes no command of a client; empty if it does. */
     public String whyNoCommands() {
         return context.whyNoCommands();
     }

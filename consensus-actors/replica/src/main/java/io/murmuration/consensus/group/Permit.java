@@ -30,8 +30,11 @@ public interface Permit {
         return "";
     }
 
-    /** Returns why a new cluster's store takes no command of a client yet; empty if it does. */
-    default String whyNoCommands() {
+    /**
+     * Returns why a group takes no command of a client; empty if it does. The store of a new
+     * cluster takes none yet, and no group takes one while the last voter waits for its arbiter.
+     */
+    default String whyNoCommands(boolean isStore) {
         return "";
     }
 

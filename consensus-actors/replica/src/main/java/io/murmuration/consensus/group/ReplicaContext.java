@@ -163,9 +163,9 @@ final class ReplicaContext {
         return leads && !retired;
     }
 
-    /** Returns for what the store of a new cluster waits; empty if for nothing. */
+    /** Returns why this group takes no command of a client; empty if it does. */
     String whyNoCommands() {
-        return settings.group().equals(GroupSettings.STORE) ? gate.permit().whyNoCommands() : "";
+        return gate.permit().whyNoCommands(settings.group().equals(GroupSettings.STORE));
     }
 
     /** Returns whether this replica accepts proposals now. */

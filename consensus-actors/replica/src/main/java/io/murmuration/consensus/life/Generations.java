@@ -295,8 +295,8 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
     }
 
     @Override
-    public String whyNoCommands() {
-        return isUnfit ? "" : core.whyNoCommands();
+    public String whyNoCommands(boolean isStore) {
+        return isUnfit ? "" : core.whyNoCommands(isStore);
     }
 
     @Override

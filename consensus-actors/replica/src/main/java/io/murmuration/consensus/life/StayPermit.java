@@ -60,8 +60,8 @@ final class StayPermit implements Permit {
     }
 
     @Override
-    public String whyNoCommands() {
-        return ofRecord.whyNoCommands();
+    public String whyNoCommands(boolean isStore) {
+        return ofRecord.whyNoCommands(isStore);
     }
 
     @Override

@@ -37,7 +37,7 @@ class GroupPermitTest {
                     }
 
                     @Override
-                    public String whyNoCommands() {
+                    public String whyNoCommands(boolean isStore) {
                         return whyNoCommands;
                     }
 

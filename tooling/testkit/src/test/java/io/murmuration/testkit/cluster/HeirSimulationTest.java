@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -122,24 +123,50 @@ class HeirSimulationTest {
     void aCrashInAMoveBackDoesNotReviveTheOldBackup(long seed) throws IOException {
         begin(seed, "5 s");
         boolean isSame = seed % 2 == 0;
+        boolean isRecreated = seed % 4 == 3;
         String other = arbiter(isSame ? "volume" : "other");
         Instance old = startAndWrite("");
         Instance moved = platform.start(1, other).getFirst();
         platform.stop(List.of(old));
         platform.pass(Duration.ofSeconds(10));
         write(moved);
+        if (isRecreated) {
+            platform.stop(List.of(moved));
+            moved = platform.start(1, other).getFirst();
+        }
         platform.pass(Duration.ofSeconds(15));
+        if (isSame) {
+            // Its leader is lost first, so the record is idle when the newcomer sees this path.
+            Files.createSymbolicLink(top.resolve("third"), top.resolve("volume"));
+            Instance follower = platform.start(1, arbiter("third")).getFirst();
+            platform.crash(List.of(moved));
+            moved = follower;
+        }
         Instance first = startMember();
+        if (isRecreated) {
+            // A cluster that neither the record nor the seeds name may be a trial.
+            first.coordination.start();
+            awaitMember(
+                    first,
+                    each -> each.name().equals(first.name())
+                            && each.advertisement().clusterId() != 0);
+        }
         platform.crash(List.of(moved));
         first.coordination.start();
         platform.pass(Duration.ofSeconds(1 + random.nextInt(40)));
-        List<Instance> back = new ArrayList<>(platform.launch(random.nextInt(3), ""));
-        back.add(first);
+        List<Instance> back = new ArrayList<>(platform.launch(random.nextInt(isRecreated ? 1 : 0, 3), ""));
+        if (!isRecreated) {
+            // Otherwise it may have a log by now, and stops beside the record of another store.
+            back.add(first);
+        }
         platform.pass(CLAIM.multipliedBy(2));
 
         if (!isSame) {
-            assertThat(back).as(story).allMatch(each -> each.waiting.contains("gone on in another arbiter"));
-            platform.stop(back);
+            for (Instance each : back) {
+                // Without a lease, the first newcomer itself is in the way of a claim.
+                assertThat(each.waiting).as(story).containsAnyOf("gone on in another arbiter", "still belongs to");
+            }
+            platform.stop(platform.running);
             back = platform.start(1, other);
         }
         judge(back, isSame ? "" : other);
@@ -159,9 +186,29 @@ class HeirSimulationTest {
         List<Instance> heir = platform.launch(1, "");
         awaitEnd(old, stopped);
         mount("volume");
-        platform.pass(CLAIM);
 
-        judge(heir, "");
+        // The heir makes up for the backup that the outage has cost it.
+        platform.pass(Duration.ofSeconds(15));
+        platform.crash(heir);
+        judge(platform.start(1), "");
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theLastVoterAcknowledgesNoWriteWhileItWaitsForItsArbiter(long seed) throws IOException {
+        begin(seed, "1 h");
+        Instance old = startAndWrite("");
+        Instance client =
+                platform.start(1, "murmuration.consensus.role = client").getFirst();
+        platform.pass(Duration.ofSeconds(20));
+        unmount();
+
+        CompletionStage<?> stopped = old.process.leave();
+        platform.pass(Duration.ofSeconds(2 + random.nextInt(8)));
+        CompletableFuture<?> late = client.coordination.kv().put("late", "lost").toCompletableFuture();
+        awaitEnd(old, stopped);
+
+        assertThat(late.state()).as(story).isNotEqualTo(CompletableFuture.State.SUCCESS);
     }
 
     /** The last voter waits for a member that never starts consensus, and loses its arbiter. */

@@ -48,6 +48,11 @@ public interface BackupPlace {
     /** A backup has failed, here or while it was collected. */
     default void failed() {}
 
+    /** Returns whether the place is known to be out of order now. */
+    default boolean isAway() {
+        return false;
+    }
+
     /** Returns whether a new cluster takes no command before its first backup. */
     default boolean isOwed() {
         return false;

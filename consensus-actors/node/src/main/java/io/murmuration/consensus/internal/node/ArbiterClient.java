@@ -59,6 +59,7 @@ final class ArbiterClient implements ArbiterCalls {
 
     private volatile String whyNoBackup = "";
     private volatile boolean owesBackup;
+    private volatile boolean isAway;
 
     /** The record as last read. */
     private volatile @Nullable ClusterRecord lastRead;
@@ -224,6 +225,7 @@ final class ArbiterClient implements ArbiterCalls {
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
         owesBackup = known.owesBackup();
+        isAway = !known.problem().isEmpty();
         ClusterRecord record = known.record();
         lastRead = record;
         recorded = record == null || known.hasForeignRecord() ? 0 : record.cluster();
@@ -313,6 +315,11 @@ final class ArbiterClient implements ArbiterCalls {
         @Override
         public List<FormerGroups.Copy> find(List<Wanted> logs, @Nullable Path folder) throws IOException {
             return backups.insisting(() -> false).find(logs, folder);
+        }
+
+        @Override
+        public boolean isAway() {
+            return isAway;
         }
 
         @Override

@@ -81,6 +81,14 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     /** Such a leader cannot name a backup in the record, and so deletes no older one. */
     private boolean hasSavedWithFullDisk;
 
+    /** Whether the last try has failed, and whether the place has been away since. */
+    private boolean hasFailed;
+
+    private boolean wasAway;
+
+    /** Before this time, the end of an outage begins no try, as failures may be its cause. */
+    private long returnNanos;
+
     /** Whether {@link #dueNanos} is known. */
     private boolean scheduled;
 
@@ -96,6 +104,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         super(context);
         this.parts = parts;
         triedNanos = parts.timing().nowNanos() - OWED_RETRY.toNanos();
+        returnNanos = triedNanos;
         context.watch(parts.replica());
         timers.startTimerWithFixedDelay(Wake.TICK, TICK);
     }
@@ -136,8 +145,15 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             dueNanos = parts.timing().nowNanos() + leastPauseNanos;
         }
         long now = parts.timing().nowNanos();
+        wasAway |= hasFailed && parts.folder().isAway();
+        if (wasAway && !parts.folder().isAway() && now - returnNanos >= 0) {
+            returnNanos = now + RETRY.toNanos();
+            dueNanos = now;
+        }
         if (now - dueNanos >= 0 || (parts.folder().isOwed() && now - triedNanos >= OWED_RETRY.toNanos())) {
             busy = true;
+            hasFailed = false;
+            wasAway = false;
             getContext().pipeToSelf(parts.backup().get(), Collected::new);
         }
         return this;
@@ -224,6 +240,8 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     private Behavior<Command> failed(String why) {
         Duration retry = parts.folder().isOwed() ? OWED_RETRY : RETRY;
         Duration wait = parts.every().compareTo(retry) < 0 ? parts.every() : retry;
+        hasFailed = true;
+        wasAway = parts.folder().isAway();
         triedNanos = parts.timing().nowNanos();
         dueNanos = triedNanos + wait.toNanos();
         leastPauseNanos = wait.toNanos();
