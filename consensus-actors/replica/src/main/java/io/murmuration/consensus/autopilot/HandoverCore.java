@@ -78,7 +78,7 @@ public final class HandoverCore {
             return 0;
         }
 
-        /** Returns whether it stops, and its arbiter fails or has yet to show that it works. */
+        /** Returns whether it stops, and its arbiter has yet to show that it takes writes. */
         default boolean awaitsArbiter() {
             return false;
         }
@@ -185,6 +185,9 @@ public final class HandoverCore {
     private static final String NO_HEIR = "no heir has shown that it can write backups, so this node writes one";
 
     private static final String OUTAGE = "the arbiter is away, so this last voter waits for it or for an heir";
+
+    /** A last voter that waits writes a backup so often, unless nothing has changed. */
+    private static final long BACKUP_NANOS = 5_000_000_000L;
 
     /** The last such part of the time is left for tries of the final backup. */
     private static final int PART_FOR_TRIES = 4;
@@ -360,7 +363,7 @@ public final class HandoverCore {
         private String told = "";
         private long sinceNanos;
         private boolean keepsVote;
-        private boolean hasBegunBackup;
+        private long backupNanos;
 
         /** What the group had committed when this replica was first seen as removed; 0 before. */
         private long removedIndex;
@@ -369,6 +372,7 @@ public final class HandoverCore {
             this.replicas = replicas;
             this.replica = replica;
             this.isStore = isStore;
+            backupNanos = now;
             // The store's last voter may have the same time limit, and must still take the log.
             long until = isStore ? untilNanos : untilNanos - patienceNanos / PART_FOR_PARKING;
             departure = new Departure(
@@ -421,7 +425,7 @@ public final class HandoverCore {
                 case REMOVE -> remove(step.replica(), status != null && status.leader() == step.replica());
                 case ASK, WAIT -> {
                     if (departure.awaitsMember()) {
-                        beginBackup();
+                        beginBackup(now);
                     }
                     tell(departure.why(), now);
                     lookLater();
@@ -489,9 +493,9 @@ public final class HandoverCore {
         }
 
         /** A wait for an heir that may never come must not keep the writes from the arbiter. */
-        private void beginBackup() {
-            if (awaited && !node.awaitsArbiter() && !hasBegunBackup && node.canSave()) {
-                hasBegunBackup = true;
+        private void beginBackup(long now) {
+            if (awaited && now - backupNanos >= 0 && node.canSave()) {
+                backupNanos = now + BACKUP_NANOS;
                 node.hasSaved();
             }
         }
@@ -555,6 +559,10 @@ public final class HandoverCore {
                 end(Outcome.LAST);
             } else if (awaitsArbiter(now)) {
                 tell(OUTAGE, now);
+                if (told.equals(OUTAGE)) {
+                    // It may take backups although its record is locked or deleted.
+                    beginBackup(now);
+                }
                 lookLater();
             } else {
                 // A learner that is promoted from now on would be left as one of two voters.

@@ -47,13 +47,14 @@ public final class ArbiterMark {
         return mark & (PLACE | PLACE_DETAIL);
     }
 
-    /** Returns the mark of a node whose record is old, as its cluster has gone to that place. */
-    static long movedTo(long mark) {
-        return placeOf(mark) | AWAY;
+    /** Returns the mark of a node whose own record is old, as the store has gone to that place. */
+    static long movedTo(long mark, long own) {
+        return placeOf(mark) | AWAY | (own & STORE_DETAIL);
     }
 
-    static boolean isMoved(long mark) {
-        return mark != FREE && mark == movedTo(mark);
+    /** Returns whether a mark says so of this record. Without details, it may mean another. */
+    static boolean outdates(long mark, long own) {
+        return (mark & PLACE) != 0 && (mark & (STORE | AWAY)) == AWAY && agree(mark, own, 0, STORE_DETAIL);
     }
 
     /** No field is 0, which stands for a missing one. */

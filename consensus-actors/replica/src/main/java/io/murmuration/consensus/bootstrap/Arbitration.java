@@ -310,9 +310,7 @@ public final class Arbitration implements Permit {
     @Override
     public String whyNoCommands(boolean isStore) {
         String why = isStore ? calls.whyForming(seen.cluster(), settings.firstVoters()) : "";
-        if (calls.awaitsProbe() || (calls.isProbed() && !problem().isEmpty())) {
-            why = "the last voter stops, and takes no writes that it may be unable to save";
-        }
+        why = calls.awaitsProbe() ? "the last voter stops, and takes no writes that it may be unable to save" : why;
         return why.isEmpty() || problem().isEmpty() ? why : why + "; the arbiter does not work: " + problem();
     }
 
@@ -440,9 +438,13 @@ public final class Arbitration implements Permit {
                 : 0;
     }
 
-    /** Returns whether the arbiter of its record fails, or has yet to answer a call of just now. */
+    /** The last voter would end. Returns whether its arbiter has yet to take a renewal. */
     public boolean awaitsArbiter(long now) {
-        return phase == Phase.SERVING && expectsRecord() && !(calls.probe(now) && ArbiterMark.usesArbiter(mark()));
+        if (phase == Phase.SERVING && expectsRecord()) {
+            calls.probe(now);
+            proceed(now);
+        }
+        return phase == Phase.SERVING && calls.awaitsProbe();
     }
 
     private void wrote() {
@@ -793,7 +795,7 @@ public final class Arbitration implements Permit {
         // A swap finds out as much as a read, so it takes the place of one.
         long interval = Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
         boolean hasNewRival = rivals.disputed() != 0 && rivals.disputed() != record.rival;
-        boolean isUrgent = own.isUrgent(record, store) || unrecorded != null || hasNewRival;
+        boolean isUrgent = own.isUrgent(record, store) || unrecorded != null || hasNewRival || calls.awaitsProbe();
         if (isUrgent || own.isDue(interval - interval / 8, now)) {
             ClusterRecord next = own.next(record, store, seen.fleet(), unrecorded, now);
             next.aliveMicros = effects.wallMicros();

@@ -195,26 +195,14 @@ final class RecordCalls {
         return isFresh && now - answeredNanos < nanos;
     }
 
-    /**
-     * Returns whether the record has just arrived, for a call that was not sent before the first
-     * probe. Otherwise it is read as soon as possible.
-     */
-    boolean probe(long now) {
+    /** Asks for proof that the arbiter takes writes now. Only the first call counts. */
+    void probe(long now) {
         probedNanos = Objects.requireNonNullElse(probedNanos, now);
-        boolean hasAnswered = hasAnsweredWithin(SECOND / 2, now) && !awaitsProbe();
-        if (!hasAnswered && mayCall(now)) {
-            read(now);
-        }
-        return hasAnswered;
     }
 
-    boolean isProbed() {
-        return probedNanos != null;
-    }
-
-    /** Returns whether there was a probe, and no call has found the record since the first. */
+    /** Returns whether there is a probe, and no swap since then has been confirmed. */
     boolean awaitsProbe() {
-        return probedNanos != null && seenNanos - probedNanos < 0;
+        return probedNanos != null && !hasWrittenSince(probedNanos - 1);
     }
 
     /**

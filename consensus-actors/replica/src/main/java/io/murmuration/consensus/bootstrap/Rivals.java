@@ -98,7 +98,9 @@ final class Rivals {
      * without a log must not take its backup for the newest if the cluster has gone on elsewhere.
      */
     private void rememberMoveBack(ClusterRecord record, Situation seen) {
-        boolean needsBackup = seen.lastIndex() == 0 || record.cluster != seen.cluster();
+        // A cluster that has closed its record has not moved.
+        boolean needsBackup =
+                record.isOpenFor(record.cluster) && (seen.lastIndex() == 0 || record.cluster != seen.cluster());
         elsewhere = needsBackup && Objects.equals(elsewhereVersion, calls.version()) ? elsewhere : 0;
         elsewhereVersion = calls.version();
         if (!needsBackup) {
@@ -114,8 +116,8 @@ final class Rivals {
                     && (cluster == record.cluster || cluster == seen.cluster());
             if (findsRecord && ArbiterMark.haveSameStore(mark, own)) {
                 return;
-            } else if ((findsRecord || ArbiterMark.isMoved(mark)) && !isHere(mark)) {
-                shown = ArbiterMark.movedTo(mark);
+            } else if ((findsRecord || ArbiterMark.outdates(mark, own)) && !isHere(mark)) {
+                shown = ArbiterMark.movedTo(mark, own);
             }
         }
         elsewhere = shown;

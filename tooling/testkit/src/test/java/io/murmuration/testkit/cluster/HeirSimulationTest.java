@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,8 +167,16 @@ class HeirSimulationTest {
                 // Without a lease, the first newcomer itself is in the way of a claim.
                 assertThat(each.waiting).as(story).containsAnyOf("gone on in another arbiter", "still belongs to");
             }
-            platform.stop(platform.running);
-            back = platform.start(1, other);
+            if (isRecreated) {
+                platform.stop(platform.running);
+            }
+            // Those that still refuse must not mislead one that has the right arbiter.
+            Files.createSymbolicLink(top.resolve("alias"), top.resolve("other"));
+            List<Instance> refusing = List.copyOf(platform.running);
+            back = platform.launch(1, arbiter("alias"));
+            platform.pass(Duration.ofSeconds(5));
+            platform.stop(refusing);
+            platform.pass(CLAIM);
         }
         judge(back, isSame ? "" : other);
     }
@@ -209,6 +218,28 @@ class HeirSimulationTest {
         awaitEnd(old, stopped);
 
         assertThat(late.state()).as(story).isNotEqualTo(CompletableFuture.State.SUCCESS);
+    }
+
+    /** The platform ends the process early, while it waits for a record that was deleted. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aWaitForTheRecordKeepsNoWriteFromTheArbiter(long seed) throws IOException {
+        begin(seed, "1 h");
+        Instance old = startAndWrite("");
+        platform.pass(Duration.ofSeconds(10));
+        write(old);
+        try (Stream<Path> files = Files.list(top.resolve("volume"))) {
+            for (Path record :
+                    files.filter(each -> each.toString().contains(".record")).toList()) {
+                Files.move(record, top.resolve(record.getFileName()));
+            }
+        }
+
+        var _ = old.process.leave();
+        platform.pass(Duration.ofSeconds(3 + random.nextInt(10)));
+        platform.crash(List.of(old));
+
+        judge(platform.start(1), "");
     }
 
     /** The last voter waits for a member that never starts consensus, and loses its arbiter. */

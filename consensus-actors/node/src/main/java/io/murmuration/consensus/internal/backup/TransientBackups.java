@@ -765,6 +765,12 @@ public final class TransientBackups {
         return recorded(0) != 0;
     }
 
+    /** Returns whether this is no empty mount point, also if the record has been deleted. */
+    public boolean hasRecordOrItsBackup() throws IOException {
+        Saved last = named;
+        return hasRecord() || (last != null && list().contains(last.file()));
+    }
+
     private long recorded(long ifMissing) throws IOException {
         return arbiter.read(prefix() + "record")
                 .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())
