@@ -170,15 +170,20 @@ class HeirSimulationTest {
             if (isRecreated) {
                 platform.stop(platform.running);
             }
-            // Those that still refuse must not mislead one that has the right arbiter.
-            Files.createSymbolicLink(top.resolve("alias"), top.resolve("other"));
-            List<Instance> refusing = List.copyOf(platform.running);
-            back = platform.launch(1, arbiter("alias"));
-            platform.pass(Duration.ofSeconds(5));
-            platform.stop(refusing);
-            platform.pass(CLAIM);
+            back = replaceAllByOneAt("other");
         }
         judge(back, isSame ? "" : other);
+    }
+
+    /** Those that still refuse must not mislead it, also if it has another path to that folder. */
+    private List<Instance> replaceAllByOneAt(String folder) throws IOException {
+        Files.createSymbolicLink(top.resolve("alias"), top.resolve(folder));
+        List<Instance> refusing = List.copyOf(platform.running);
+        List<Instance> next = platform.launch(1, arbiter("alias"));
+        platform.pass(Duration.ofSeconds(5));
+        platform.stop(refusing);
+        platform.pass(CLAIM);
+        return next;
     }
 
     /** A platform that evicts the only instance starts the next one at the same time. */
@@ -225,13 +230,18 @@ class HeirSimulationTest {
     @MethodSource("seeds")
     void aWaitForTheRecordKeepsNoWriteFromTheArbiter(long seed) throws IOException {
         begin(seed, "1 h");
-        Instance old = startAndWrite("");
+        // A server has no mount that could be missing, so it may be emptied altogether.
+        boolean isServer = seed % 2 == 0;
+        String url = FillableArbiter.SCHEME + top.resolve("volume");
+        String more = isServer ? "murmuration.consensus { backup.dir = \"\", arbiter.url = \"" + url + "\" }" : "";
+        Instance old = startAndWrite(more);
         platform.pass(Duration.ofSeconds(10));
         write(old);
         try (Stream<Path> files = Files.list(top.resolve("volume"))) {
-            for (Path record :
-                    files.filter(each -> each.toString().contains(".record")).toList()) {
-                Files.move(record, top.resolve(record.getFileName()));
+            for (Path file : files.toList()) {
+                if (isServer || file.getFileName().toString().contains(".record")) {
+                    Files.move(file, top.resolve(file.getFileName()));
+                }
             }
         }
 
@@ -239,7 +249,7 @@ class HeirSimulationTest {
         platform.pass(Duration.ofSeconds(3 + random.nextInt(10)));
         platform.crash(List.of(old));
 
-        judge(platform.start(1), "");
+        judge(platform.start(1, more), more);
     }
 
     /** The last voter waits for a member that never starts consensus, and loses its arbiter. */

@@ -765,10 +765,10 @@ public final class TransientBackups {
         return recorded(0) != 0;
     }
 
-    /** Returns whether this is no empty mount point, also if the record has been deleted. */
-    public boolean hasRecordOrItsBackup() throws IOException {
+    /** Returns whether the record is here, or has been. An empty folder may lack its mount. */
+    public boolean isPlaceOfRecord() throws IOException {
         Saved last = named;
-        return hasRecord() || (last != null && list().contains(last.file()));
+        return hasRecord() || (last != null && (!(arbiter instanceof FolderArbiter) || list().contains(last.file())));
     }
 
     private long recorded(long ifMissing) throws IOException {

@@ -619,7 +619,7 @@ final class TransientStorage {
     /** Returns whether a claimant finds it. None looks into a folder that has no record. */
     private boolean saveFromHeap(Backup all) {
         try {
-            return saveForNext(all, () -> watched().hasRecordOrItsBackup());
+            return saveForNext(all, () -> watched().isPlaceOfRecord());
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for the next cluster: reason={}", e.getMessage());
             return false;
