@@ -277,6 +277,9 @@ class PostgresContractTest extends SqlContract {
             pool.setDataSource(address);
             pooled.put("f", out -> out.write(7));
 
+            // A connection that the pool is still opening would escape the eviction.
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> pool.getHikariPoolMXBean().getTotalConnections() == 3);
             address.setOptions("");
             pool.getHikariPoolMXBean().softEvictConnections();
             execute(List.of("REVOKE ALL ON ALL TABLES IN SCHEMA public FROM " + former));
