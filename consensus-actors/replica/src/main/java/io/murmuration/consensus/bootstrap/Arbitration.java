@@ -562,7 +562,7 @@ public final class Arbitration implements Permit {
         ClusterRecord next = Objects.requireNonNull(claimed);
         if (phase == Phase.BUILDING) {
             next.state = isFromReplica ? State.OPEN : next.state;
-            next.begin(backup, loss, wallMicros, calls.record());
+            next.begin(backup, rivals.explain(loss), wallMicros, rivals.former());
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
             notBuilt = "";
             phase = Phase.CLAIMING;
@@ -864,7 +864,7 @@ public final class Arbitration implements Permit {
     }
 
     private void build(boolean fromReplica, boolean isRestored) {
-        ClusterRecord former = calls.record();
+        ClusterRecord former = rivals.former();
         long drawn = random.nextLong(1, Long.MAX_VALUE);
         // Clients follow a cluster whose id continues that of their own.
         long continued = former == null ? drawn : ClusterIdLineage.successorOf(former.cluster, drawn);

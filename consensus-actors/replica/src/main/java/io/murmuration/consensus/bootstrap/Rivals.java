@@ -98,9 +98,7 @@ final class Rivals {
      * without a log must not take its backup for the newest if the cluster has gone on elsewhere.
      */
     private void rememberMoveBack(ClusterRecord record, Situation seen) {
-        // A cluster that has closed its record has not moved.
-        boolean needsBackup =
-                record.isOpenFor(record.cluster) && (seen.lastIndex() == 0 || record.cluster != seen.cluster());
+        boolean needsBackup = seen.lastIndex() == 0 || record.cluster != seen.cluster();
         elsewhere = needsBackup && Objects.equals(elsewhereVersion, calls.version()) ? elsewhere : 0;
         elsewhereVersion = calls.version();
         if (!needsBackup) {
@@ -111,9 +109,12 @@ final class Rivals {
         for (Instance each : liveOthers(seen.fleet())) {
             long mark = each.advertisement().arbiterMark();
             long cluster = clusterOf(each);
+            // A trial must stop no claim, but may give it a warning.
             boolean findsRecord = ArbiterMark.findsRecord(mark)
                     && cluster != 0
-                    && (cluster == record.cluster || cluster == seen.cluster());
+                    && (isClosed(record)
+                            ? !record.isOver(cluster)
+                            : cluster == record.cluster || cluster == seen.cluster());
             if (findsRecord && ArbiterMark.haveSameStore(mark, own)) {
                 return;
             } else if ((findsRecord || ArbiterMark.outdates(mark, own)) && !isHere(mark)) {
@@ -131,11 +132,38 @@ final class Rivals {
 
     /** Returns why the backups of its own record are too old for a claim; else empty. */
     String whyMoved() {
-        return elsewhere == 0 || calls.record() == null
+        ClusterRecord record = calls.record();
+        return elsewhere == 0 || record == null || isClosed(record)
                 ? ""
                 : "this node does not continue from its old backup, as the former instances have gone on in another"
                         + " arbiter: stop all new instances, and start ones with the arbiter that the former ones had."
                         + " To give the later writes up, stop all new instances, and start them again";
+    }
+
+    private static boolean isClosed(ClusterRecord record) {
+        return record.isOver(record.cluster);
+    }
+
+    /**
+     * Returns the record that a claim follows. A cluster elsewhere may have begun empty by mistake,
+     * so a closed record is claimed. It may also have imported the final backup, and gone on.
+     */
+    @Nullable
+    ClusterRecord former() {
+        ClusterRecord record = calls.record();
+        if (record == null || elsewhere == 0) {
+            return record;
+        }
+        ClusterRecord doubted = record.copy();
+        doubted.isWhole = false;
+        return doubted;
+    }
+
+    /** Adds to the origin of such a claim where the later writes are. */
+    String explain(String loss) {
+        return loss.isEmpty() || elsewhere == 0 || calls.record() == null
+                ? loss
+                : loss + ", although instances have run with another arbiter, which has their backups";
     }
 
     /** Returns the mark of a newcomer, by which later ones learn where the store has stayed. */
