@@ -88,7 +88,10 @@ public final class HandoverCore {
             return true;
         }
 
-        /** Returns whether it is writing that backup now. */
+        /** Writes a backup in case the node is killed, also where the record is missing. */
+        default void saveAhead() {}
+
+        /** Returns whether it is writing a backup now. */
         default boolean isSaving() {
             return false;
         }
@@ -496,7 +499,7 @@ public final class HandoverCore {
         private void beginBackup(long now) {
             if (awaited && now - backupNanos >= 0 && node.canSave()) {
                 backupNanos = now + BACKUP_NANOS;
-                node.hasSaved();
+                node.saveAhead();
             }
         }
 
@@ -560,7 +563,7 @@ public final class HandoverCore {
             } else if (awaitsArbiter(now)) {
                 tell(OUTAGE, now);
                 if (told.equals(OUTAGE)) {
-                    // It may take backups although its record is locked or deleted.
+                    // It may take backups although its record is locked or deleted, or it is empty.
                     beginBackup(now);
                 }
                 lookLater();

@@ -167,6 +167,13 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return replicas == null || store == null || replicas.hasSaved(store);
     }
 
+    void saveAhead() {
+        LocalReplicas replicas = life.replicas();
+        if (replicas != null && store != null) {
+            replicas.saveAhead(store);
+        }
+    }
+
     boolean isSaving() {
         LocalReplicas replicas = life.replicas();
         return replicas != null && replicas.isSaving();

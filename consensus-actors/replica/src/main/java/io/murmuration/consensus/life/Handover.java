@@ -131,6 +131,14 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public void saveAhead() {
+        Generations generations = life.generationsInStop();
+        if (generations != null) {
+            generations.saveAhead();
+        }
+    }
+
+    @Override
     public boolean isSaving() {
         Generations generations = life.generationsInStop();
         return generations != null && generations.isSaving();

@@ -122,6 +122,9 @@ public interface LocalReplicas extends HandoverCore.Replicas {
         return true;
     }
 
+    /** Saves their state also where the record is missing, unless a try is under way. */
+    default void saveAhead(ReplicaFacts store) {}
+
     /** Returns whether such a try is under way. It also goes on after their release. */
     default boolean isSaving() {
         return false;

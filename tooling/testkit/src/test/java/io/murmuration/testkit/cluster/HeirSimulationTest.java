@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.bootstrap.ArbiterMark;
 import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.membership.Membership;
 import io.murmuration.testkit.cluster.Platform.Instance;
@@ -186,6 +187,56 @@ class HeirSimulationTest {
         return next;
     }
 
+    /** A store that was moved by an import leaves a closed record, and has granted locks since. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aClaimOfAClosedRecordWarnsOfTheClusterThatItHasSeenElsewhere(long seed) throws IOException {
+        begin(seed, "5 s");
+        platform.stop(List.of(startAndWrite("")));
+        Path last = backupsIn("volume").getLast();
+        String name = last.getFileName().toString();
+        Files.copy(
+                last,
+                Files.createDirectory(top.resolve("other"))
+                        .resolve(name.substring(0, name.indexOf('.')) + ".import.backup"));
+        Instance moved = platform.start(1, arbiter("other")).getFirst();
+        platform.await(moved.coordination.kv().put("later", "lost"));
+        platform.pass(Duration.ofSeconds(10));
+
+        Instance first = startMember();
+        platform.crash(List.of(moved));
+        first.coordination.start();
+        platform.pass(Duration.ofMillis(random.nextInt(3_000)));
+        List<Instance> back = new ArrayList<>(platform.launch(random.nextInt(3), ""));
+        back.add(first);
+        platform.await(first.process.join());
+        write(first);
+
+        CompletableFuture<?> lock =
+                first.coordination.locks().lock("stock").acquireAsync().toCompletableFuture();
+        platform.pass(Duration.ofSeconds(2));
+        assertThat(lock).as(story).isNotDone();
+        assertThat(lossAt(first)).as(story).contains("another arbiter");
+        platform.await(lock);
+        judge(back, "");
+        assertThat(lossAt(platform.running.getFirst())).as(story).isEmpty();
+    }
+
+    private static String lossAt(Instance instance) {
+        return ArbiterWatch.get(instance.process.system())
+                .status()
+                .orElseThrow()
+                .loss();
+    }
+
+    private List<Path> backupsIn(String folder) throws IOException {
+        try (Stream<Path> files = Files.list(top.resolve(folder))) {
+            return files.filter(each -> each.toString().endsWith(".backup"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** A platform that evicts the only instance starts the next one at the same time. */
     @ParameterizedTest
     @MethodSource("seeds")
@@ -225,13 +276,13 @@ class HeirSimulationTest {
         assertThat(late.state()).as(story).isNotEqualTo(CompletableFuture.State.SUCCESS);
     }
 
-    /** The platform ends the process early, while it waits for a record that was deleted. */
+    /** The platform ends the process early. The record was deleted, or all that the arbiter had. */
     @ParameterizedTest
     @MethodSource("seeds")
     void aWaitForTheRecordKeepsNoWriteFromTheArbiter(long seed) throws IOException {
         begin(seed, "1 h");
-        // A server has no mount that could be missing, so it may be emptied altogether.
-        boolean isServer = seed % 2 == 0;
+        boolean isServer = seed % 3 == 0;
+        boolean isEmptied = seed % 3 != 2;
         String url = FillableArbiter.SCHEME + top.resolve("volume");
         String more = isServer ? "murmuration.consensus { backup.dir = \"\", arbiter.url = \"" + url + "\" }" : "";
         Instance old = startAndWrite(more);
@@ -239,7 +290,7 @@ class HeirSimulationTest {
         write(old);
         try (Stream<Path> files = Files.list(top.resolve("volume"))) {
             for (Path file : files.toList()) {
-                if (isServer || file.getFileName().toString().contains(".record")) {
+                if (isEmptied || file.getFileName().toString().contains(".record")) {
                     Files.move(file, top.resolve(file.getFileName()));
                 }
             }
@@ -249,6 +300,10 @@ class HeirSimulationTest {
         platform.pass(Duration.ofSeconds(3 + random.nextInt(10)));
         platform.crash(List.of(old));
 
+        if (isEmptied) {
+            // The folder may be a mount point, which must not fill up.
+            assertThat(backupsIn("volume")).as(story).hasSize(1);
+        }
         judge(platform.start(1, more), more);
     }
 

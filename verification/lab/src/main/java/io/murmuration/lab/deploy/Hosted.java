@@ -124,6 +124,12 @@ final class Hosted implements LocalReplicas {
     }
 
     @Override
+    public void saveAhead(ReplicaFacts store) {
+        // Each backup of this node goes under a mount point too.
+        var _ = hasSaved(store);
+    }
+
+    @Override
     public boolean isSaving() {
         return isSaving;
     }

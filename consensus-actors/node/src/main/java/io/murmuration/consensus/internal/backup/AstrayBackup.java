@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,15 @@ public final class AstrayBackup {
         backups.deleteSurplus(known == null ? written : written.replacing(known.saved()));
         throw new IOException(backups.locate(written.saved().file()) + " was written, but the record is missing there."
                 + " Restore the record. If a volume is away, mount it, and then delete this file from beneath it");
+    }
+
+    /** Deletes the backup that is astray, as a later one of another series lies in its place. */
+    public void giveWayTo(Written later, TransientBackups backups) {
+        Written known = astray;
+        if (known != null && later.isAstray()) {
+            astray = null;
+            backups.deleteSurplus(new Written(later.saved(), List.of(), true).replacing(known.saved()));
+        }
     }
 
     public boolean exists() {

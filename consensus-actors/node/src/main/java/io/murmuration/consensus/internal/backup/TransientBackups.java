@@ -141,6 +141,7 @@ public final class TransientBackups {
     public TransientBackups insisting(BooleanSupplier condition) {
         TransientBackups view = new TransientBackups(arbiter, names, kept, watched, condition);
         view.named = named;
+        view.expectsRecord = expectsRecord;
         view.restoredFrom(sourceMillis, isReplaced);
         return view;
     }
@@ -763,12 +764,6 @@ public final class TransientBackups {
 
     public boolean hasRecord() throws IOException {
         return recorded(0) != 0;
-    }
-
-    /** Returns whether the record is here, or has been. An empty folder may lack its mount. */
-    public boolean isPlaceOfRecord() throws IOException {
-        Saved last = named;
-        return hasRecord() || (last != null && (!(arbiter instanceof FolderArbiter) || list().contains(last.file())));
     }
 
     private long recorded(long ifMissing) throws IOException {

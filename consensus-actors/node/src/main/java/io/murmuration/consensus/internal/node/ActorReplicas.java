@@ -293,6 +293,11 @@ record ActorReplicas(
     }
 
     @Override
+    public void saveAhead(ReplicaFacts store) {
+        saver.saveAhead(store);
+    }
+
+    @Override
     public boolean isSaving() {
         return saver.isSaving();
     }

@@ -31,6 +31,16 @@ final class StoreSaver {
         ALL_GROUPS
     }
 
+    /** Says where and when a backup may be written. */
+    private enum Occasion {
+        /** The backup must not hide one that is unreadable now. */
+        CLAIM,
+        /** Another node is to find the backup. */
+        HANDOVER,
+        /** The last voter waits, and may be killed before its final backup. */
+        WAIT
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(TransientStorage.class);
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration CATCHING_UP = Duration.ofMillis(200);
@@ -76,7 +86,7 @@ final class StoreSaver {
      */
     boolean mayClose(ReplicaFacts store) {
         if (!endOf(store).equals(end)) {
-            save(endOf(store), true);
+            save(endOf(store), Occasion.CLAIM);
             return false;
         } else if (!saving.isDone() || saving.join() == Saved.ALL_GROUPS) {
             return saving.isDone();
@@ -87,7 +97,7 @@ final class StoreSaver {
             return true;
         } else if (timing.nowNanos() - retryNanos >= 0) {
             probe = probe.isDone() ? null : probe;
-            save(end, false);
+            save(end, Occasion.HANDOVER);
         }
         return false;
     }
@@ -97,9 +107,13 @@ final class StoreSaver {
         if (!isNew && saving.getNow(Saved.NOTHING) != Saved.NOTHING) {
             return true;
         } else if (isNew || timing.nowNanos() - retryNanos >= 0) {
-            save(endOf(store), false);
+            save(endOf(store), Occasion.HANDOVER);
         }
         return false;
+    }
+
+    void saveAhead(ReplicaFacts store) {
+        save(endOf(store), Occasion.WAIT);
     }
 
     boolean isSaving() {
@@ -126,7 +140,7 @@ final class StoreSaver {
                                 return give(endOf(facts), into);
                             }
                             return store.diskFull
-                                    ? save(endOf(facts), false).thenAccept(saved -> {})
+                                    ? save(endOf(facts), Occasion.HANDOVER).thenAccept(saved -> {})
                                     : CompletableFuture.completedStage(null);
                         },
                         node);
@@ -134,7 +148,7 @@ final class StoreSaver {
 
     /** A copy takes more heap than a backup, so it comes second. */
     private CompletionStage<Void> give(Parking.Log log, ReadLogs into) {
-        return save(log, false)
+        return save(log, Occasion.HANDOVER)
                 .thenComposeAsync(
                         saved -> saved != Saved.NOTHING
                                 ? CompletableFuture.<Void>completedStage(null)
@@ -146,17 +160,14 @@ final class StoreSaver {
                 });
     }
 
-    /** @param mayWait whether to write none that would hide a backup which is unreadable now */
-    private CompletionStage<Saved> save(Parking.Log log, boolean mayWait) {
+    private CompletionStage<Saved> save(Parking.Log log, Occasion occasion) {
         if (saving.isDone() && !(saving.join() == Saved.ALL_GROUPS && log.equals(end))) {
             probe = log.equals(end) ? probe : null;
             end = log;
             List<String> groups =
                     host.groupsOfApplications().stream().map(each -> each.name).toList();
             saving = whenCaughtUp(-1)
-                    .thenApplyAsync(
-                            all -> mayWait && storage.wouldHideBackup(all) ? Saved.NOTHING : write(all, log, groups),
-                            aside)
+                    .thenApplyAsync(all -> write(all, log, groups, occasion), aside)
                     .handleAsync(
                             (saved, failure) -> {
                                 retryNanos = timing.nowNanos() + RETRY_NANOS;
@@ -168,10 +179,13 @@ final class StoreSaver {
         return saving;
     }
 
-    private Saved write(Backup all, Parking.Log log, List<String> groups) {
+    private Saved write(Backup all, Parking.Log log, List<String> groups, Occasion occasion) {
+        if (occasion == Occasion.CLAIM && storage.wouldHideBackup(all)) {
+            return Saved.NOTHING;
+        }
         List<String> given =
                 groups.stream().filter(each -> all.group(each) != null).toList();
-        if (!storage.saveRunning(all, log, given)) {
+        if (!storage.saveRunning(all, log, given, occasion == Occasion.WAIT)) {
             return Saved.NOTHING;
         }
         return given.equals(groups) ? Saved.ALL_GROUPS : Saved.STORE;

@@ -19,6 +19,7 @@ import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupReplay;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.internal.backup.AstrayBackup;
 import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
@@ -120,6 +121,7 @@ final class TransientStorage {
 
     private final ReadErrors readErrors = new ReadErrors();
     private final WatchedFiles writer = new WatchedFiles(10);
+    private final AstrayBackup ahead = new AstrayBackup();
     private final NodeDirectory directory;
     private final LogSettings log;
     private final long mostBytes;
@@ -370,8 +372,8 @@ final class TransientStorage {
         }
         // No claimant looks for a new backup of an earlier cluster.
         return !isOfFormer
-                || !saveFromHeap(
-                        new Backup(headOf(storeIn(copy.frozen()), copy.cluster(), node), List.of(copy.frozen())));
+                || !saveFromHeap(() -> saveBesideRecord(
+                        new Backup(headOf(storeIn(copy.frozen()), copy.cluster(), node), List.of(copy.frozen()))));
     }
 
     private static Store storeIn(FrozenGroup state) {
@@ -480,9 +482,13 @@ final class TransientStorage {
         }
     }
 
-    /** Saves the state of the running store, whose log ends there, and of these running groups. */
-    boolean saveRunning(Backup all, Parking.Log end, List<String> groups) {
-        boolean isSaved = saveFromHeap(all);
+    /**
+     * Saves the state of the running store, whose log ends there, and of these running groups.
+     *
+     * @param isAhead whether to write it also where the record is missing, and no claimant looks
+     */
+    boolean saveRunning(Backup all, Parking.Log end, List<String> groups, boolean isAhead) {
+        boolean isSaved = saveFromHeap(() -> isAhead ? saveAhead(all) : saveBesideRecord(all));
         left = isSaved ? end : left;
         leftGroups = isSaved ? groups : List.of();
         return isSaved;
@@ -587,20 +593,24 @@ final class TransientStorage {
 
     /** The claim itself needs no such backup, so it goes on if the write hangs. */
     private boolean saveForNext(Backup store) {
-        return saveForNext(store, () -> true);
+        return await(() -> saveOnce(() -> write(store)));
     }
 
-    private boolean saveForNext(Backup store, Callable<Boolean> isWanted) {
+    private boolean await(Callable<Boolean> saving) {
         try {
-            return writer.await(() -> isWanted.call() && saveOnce(store));
+            return writer.await(saving);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 
-    private boolean saveOnce(Backup store) {
+    private Written write(Backup store) throws IOException {
+        return save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress());
+    }
+
+    private boolean saveOnce(AstrayBackup.Writer backup) {
         try {
-            save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress());
+            backup.write();
             return true;
         } catch (IOException e) {
             notSaved(false, FileErrors.text(e));
@@ -617,9 +627,19 @@ final class TransientStorage {
     }
 
     /** Returns whether a claimant finds it. None looks into a folder that has no record. */
-    private boolean saveFromHeap(Backup all) {
+    private boolean saveBesideRecord(Backup all) throws IOException {
+        return watched().hasRecord() && saveOnce(() -> write(all));
+    }
+
+    /** An arbiter that was emptied looks like a missing mount, and must get the last writes. */
+    private boolean saveAhead(Backup all) throws IOException {
+        return saveOnce(() -> ahead.saveScheduled(watched(), () -> write(all)))
+                && watched().hasRecord();
+    }
+
+    private boolean saveFromHeap(Callable<Boolean> saving) {
         try {
-            return saveForNext(all, () -> watched().isPlaceOfRecord());
+            return await(saving);
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the store of this node cannot be saved for the next cluster: reason={}", e.getMessage());
             return false;
@@ -873,7 +893,10 @@ final class TransientStorage {
 
     /** Stores the last backup of this node. */
     Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) throws IOException {
-        return save(Objects.requireNonNull(backups), last, isFinal, recorded, progress);
+        TransientBackups all = Objects.requireNonNull(backups);
+        Written written = save(all, last, isFinal, recorded, progress);
+        ahead.giveWayTo(written, all);
+        return written;
     }
 
     private static Written save(
