@@ -47,6 +47,9 @@ final class Rivals {
     /** The version of the record beside which that was seen; null if there was no record. */
     private @Nullable String elsewhereVersion;
 
+    /** The version of a closed record beside which it has seen an unknown cluster; else null. */
+    private @Nullable String doubtedVersion;
+
     /** When this node has first seen a cluster without having a record; null before that. */
     private @Nullable Long metNanos;
 
@@ -69,6 +72,9 @@ final class Rivals {
         if (record != null) {
             replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
             rememberMoveBack(record, seen);
+            if (record.isOver(record.cluster) && seesUnknown(record, seen.fleet())) {
+                doubtedVersion = calls.version();
+            }
             return;
         }
         elsewhereVersion = null;
@@ -98,7 +104,9 @@ final class Rivals {
      * without a log must not take its backup for the newest if the cluster has gone on elsewhere.
      */
     private void rememberMoveBack(ClusterRecord record, Situation seen) {
-        boolean needsBackup = seen.lastIndex() == 0 || record.cluster != seen.cluster();
+        // A cluster that has closed its record has not moved.
+        boolean needsBackup =
+                record.isOpenFor(record.cluster) && (seen.lastIndex() == 0 || record.cluster != seen.cluster());
         elsewhere = needsBackup && Objects.equals(elsewhereVersion, calls.version()) ? elsewhere : 0;
         elsewhereVersion = calls.version();
         if (!needsBackup) {
@@ -109,12 +117,9 @@ final class Rivals {
         for (Instance each : liveOthers(seen.fleet())) {
             long mark = each.advertisement().arbiterMark();
             long cluster = clusterOf(each);
-            // A trial must stop no claim, but may give it a warning.
             boolean findsRecord = ArbiterMark.findsRecord(mark)
                     && cluster != 0
-                    && (isClosed(record)
-                            ? !record.isOver(cluster)
-                            : cluster == record.cluster || cluster == seen.cluster());
+                    && (cluster == record.cluster || cluster == seen.cluster());
             if (findsRecord && ArbiterMark.haveSameStore(mark, own)) {
                 return;
             } else if ((findsRecord || ArbiterMark.outdates(mark, own)) && !isHere(mark)) {
@@ -132,26 +137,33 @@ final class Rivals {
 
     /** Returns why the backups of its own record are too old for a claim; else empty. */
     String whyMoved() {
-        ClusterRecord record = calls.record();
-        return elsewhere == 0 || record == null || isClosed(record)
+        return elsewhere == 0 || calls.record() == null
                 ? ""
                 : "this node does not continue from its old backup, as the former instances have gone on in another"
                         + " arbiter: stop all new instances, and start ones with the arbiter that the former ones had."
                         + " To give the later writes up, stop all new instances, and start them again";
     }
 
-    private static boolean isClosed(ClusterRecord record) {
-        return record.isOver(record.cluster);
+    /** Members that have died count too, as gossip tells later newcomers of them. */
+    private static boolean seesUnknown(ClusterRecord record, Fleet fleet) {
+        return fleet.instances().stream()
+                .filter(each -> !each.name().equals(fleet.self()))
+                .anyMatch(each -> each.holds(clusterOf(each)) && !record.isOver(clusterOf(each)));
+    }
+
+    private boolean isDoubted() {
+        return doubtedVersion != null && doubtedVersion.equals(calls.version());
     }
 
     /**
-     * Returns the record that a claim follows. A cluster elsewhere may have begun empty by mistake,
-     * so a closed record is claimed. It may also have imported the final backup, and gone on.
+     * Returns the record that a claim follows. An unknown cluster may have begun empty by mistake,
+     * so a closed record is claimed. It may also have gone on from a copy of the final backup, which
+     * then lacks writes. A cluster that has come from this record has changed its version.
      */
     @Nullable
     ClusterRecord former() {
         ClusterRecord record = calls.record();
-        if (record == null || elsewhere == 0) {
+        if (record == null || !isDoubted()) {
             return record;
         }
         ClusterRecord doubted = record.copy();
@@ -161,9 +173,9 @@ final class Rivals {
 
     /** Adds to the origin of such a claim where the later writes are. */
     String explain(String loss) {
-        return loss.isEmpty() || elsewhere == 0 || calls.record() == null
+        return loss.isEmpty() || !isDoubted()
                 ? loss
-                : loss + ", although instances have run with another arbiter, which has their backups";
+                : loss + ", although a cluster has run since with another arbiter or mount, which has its backups";
     }
 
     /** Returns the mark of a newcomer, by which later ones learn where the store has stayed. */
