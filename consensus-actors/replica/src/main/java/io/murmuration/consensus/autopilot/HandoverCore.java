@@ -88,6 +88,11 @@ public final class HandoverCore {
             return true;
         }
 
+        /** Returns whether it stops, and finds its record missing. */
+        default boolean missesRecord() {
+            return false;
+        }
+
         /** Writes a backup in case the node is killed, also where the record is missing. */
         default void saveAhead() {}
 
@@ -427,13 +432,21 @@ public final class HandoverCore {
                 case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
                 case REMOVE -> remove(step.replica(), status != null && status.leader() == step.replica());
                 case ASK, WAIT -> {
-                    if (departure.awaitsMember()) {
+                    tell(departure.why(), now);
+                    if (departure.awaitsMember() || mayHaveOnlyCopy(status)) {
                         beginBackup(now);
                     }
-                    tell(departure.why(), now);
                     lookLater();
                 }
             }
+        }
+
+        /** An arbiter without its record may have been emptied. A leader saves for all replicas. */
+        private boolean mayHaveOnlyCopy(@Nullable GroupStatus status) {
+            return isStore
+                    && !told.isEmpty()
+                    && (status == null || status.leader() == replica.own().get().id())
+                    && node.missesRecord();
         }
 
         /** Whatever has become of the other voter, the arbiter may let this one lead. */
@@ -495,7 +508,7 @@ public final class HandoverCore {
             replica.calls().change(GroupCalls.LEADER, request, SLOW_ANSWER, (done, failure, now) -> lookLater());
         }
 
-        /** A wait for an heir that may never come must not keep the writes from the arbiter. */
+        /** A wait that the platform may cut short must not keep the writes from the arbiter. */
         private void beginBackup(long now) {
             if (awaited && now - backupNanos >= 0 && node.canSave()) {
                 backupNanos = now + BACKUP_NANOS;

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ownership {
 
+    private static final String STRAYS = ". The writes that only it has then stay in the backups under the mount point";
+
     private static final String MOUNTS = ": if the volume is away, mount it. If this cluster has begun on a missing"
-            + " mount, stop all its instances, and start new ones with empty data directories";
+            + " mount, stop all its instances, and start new ones with empty data directories" + STRAYS;
 
     private static final String REPLACE = ". If the other store is an old copy that was put back, stop the most"
             + " advanced replica, run `raft recover --data` on its directory, and start it again. Then start the others"
@@ -21,7 +23,7 @@ final class Ownership {
     static final String IDLE_STORE = "it has the record of another store" + MOUNTS + REPLACE;
 
     static final String SHARED = MOUNTS + ". Otherwise give deployments that share an arbiter different cluster names,"
-            + " or delete the record and the backups of a store that is over";
+            + " or delete the record and the backups of a store that is over or has moved to another arbiter";
 
     private static final String MISSING =
             "its record is missing: mount the folder, or restore the tables. To move datasource to another database,"
@@ -199,7 +201,8 @@ final class Ownership {
         return "cluster " + Long.toHexString(cluster) + " has stopped at this node, because its arbiter has the "
                 + (calls.record() == null ? "backups" : "record") + " of another store. Nothing was deleted. If the"
                 + " cluster has begun on a missing mount, stop all its instances, and start new ones with empty data"
-                + " directories. If it has the real store, mend the mount or the setting, and start this instance"
+                + " directories" + STRAYS
+                + ". If it has the real store, mend the mount or the setting, and start this instance"
                 + " again with its files" + (calls.record() == null ? "" : REPLACE);
     }
 }

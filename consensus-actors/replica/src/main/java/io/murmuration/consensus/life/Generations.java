@@ -167,6 +167,10 @@ final class Generations implements ArbitrationEffects, ArbiterCalls.Answers, Per
         return replicas == null || store == null || replicas.hasSaved(store);
     }
 
+    boolean missesRecord() {
+        return core.record() == null && core.expectsRecord();
+    }
+
     void saveAhead() {
         LocalReplicas replicas = life.replicas();
         if (replicas != null && store != null) {

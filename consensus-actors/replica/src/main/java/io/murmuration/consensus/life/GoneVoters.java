@@ -273,7 +273,8 @@ public final class GoneVoters {
             return lost + "One of the two goes on by itself within seconds, if it reaches the arbiter"
                     + (help == Help.LEASE ? "" : ". If neither does, and the other is gone for good, run " + COMMAND);
         } else if (help == Help.LEASE) {
-            return lost + again + "Otherwise the store continues by itself, from the most advanced replica or backup";
+            return lost + again + "Otherwise the store continues by itself, from the most advanced replica or backup,"
+                    + " if the arbiter works and has its record";
         }
         return lost
                 + again

@@ -131,6 +131,12 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public boolean missesRecord() {
+        Generations generations = life.generationsInStop();
+        return generations != null && generations.missesRecord();
+    }
+
+    @Override
     public void saveAhead() {
         Generations generations = life.generationsInStop();
         if (generations != null) {

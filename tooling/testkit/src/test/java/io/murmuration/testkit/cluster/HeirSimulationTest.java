@@ -187,27 +187,23 @@ class HeirSimulationTest {
         return next;
     }
 
-    /** A store that was moved by an import leaves a closed record, and has granted locks since. */
+    /** A store that was imported or copied leaves a closed record, and has granted locks since. */
     @ParameterizedTest
     @MethodSource("seeds")
     void aClaimOfAClosedRecordWarnsOfTheClusterThatItHasSeenElsewhere(long seed) throws IOException {
         begin(seed, "5 s");
         platform.stop(List.of(startAndWrite("")));
-        Path last = backupsIn("volume").getLast();
-        String name = last.getFileName().toString();
-        Files.copy(
-                last,
-                Files.createDirectory(top.resolve("other"))
-                        .resolve(name.substring(0, name.indexOf('.')) + ".import.backup"));
+        copyTo(top.resolve("other"), seed % 2 == 0);
         Instance moved = platform.start(1, arbiter("other")).getFirst();
         platform.await(moved.coordination.kv().put("later", "lost"));
         platform.pass(Duration.ofSeconds(10));
 
         Instance first = startMember();
         platform.crash(List.of(moved));
-        first.coordination.start();
         platform.pass(Duration.ofMillis(random.nextInt(3_000)));
         List<Instance> back = new ArrayList<>(platform.launch(random.nextInt(3), ""));
+        // A later newcomer may claim the record, and knows the other cluster only from gossip.
+        platform.pass(back.isEmpty() ? Duration.ZERO : Duration.ofSeconds(random.nextInt(4)));
         back.add(first);
         platform.await(first.process.join());
         write(first);
@@ -220,6 +216,20 @@ class HeirSimulationTest {
         platform.await(lock);
         judge(back, "");
         assertThat(lossAt(platform.running.getFirst())).as(story).isEmpty();
+    }
+
+    private void copyTo(Path other, boolean isImport) throws IOException {
+        Path volume = top.resolve("volume");
+        if (isImport) {
+            Path last = backupsIn("volume").getLast();
+            Files.copy(last, Files.createDirectory(other).resolve("murmuration-test.import.backup"));
+            return;
+        }
+        try (Stream<Path> files = Files.walk(volume)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, other.resolve(volume.relativize(file)));
+            }
+        }
     }
 
     private static String lossAt(Instance instance) {
@@ -256,6 +266,25 @@ class HeirSimulationTest {
         platform.pass(Duration.ofSeconds(15));
         platform.crash(heir);
         judge(platform.start(1), "");
+    }
+
+    /** Newcomers see the winner of a claim before they read its record. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void instancesThatClaimAClosedRecordTogetherWarnOfNothing(long seed) throws IOException {
+        begin(seed, "5 s");
+        startAndWrite("");
+        for (int round = 0; round < 3; round++) {
+            platform.stop(platform.running);
+            for (int count = 2 + random.nextInt(3); count > 0; count--) {
+                platform.launch(1, "");
+                platform.pass(Duration.ofMillis(random.nextInt(1 << random.nextInt(12))));
+            }
+            platform.running.forEach(each -> platform.await(each.joined));
+            write(platform.running.getFirst());
+
+            assertThat(platform.running).as(story).allMatch(each -> lossAt(each).isEmpty());
+        }
     }
 
     @ParameterizedTest
@@ -305,6 +334,26 @@ class HeirSimulationTest {
             assertThat(backupsIn("volume")).as(story).hasSize(1);
         }
         judge(platform.start(1, more), more);
+    }
+
+    /** The last voter serves the others, which wait for the record. The platform ends them all. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void instancesThatStopTogetherSaveToAnArbiterThatWasEmptied(long seed) throws IOException {
+        begin(seed, "1 h");
+        Instance old = startAndWrite("");
+        platform.start((int) (seed % 3), "");
+        platform.pass(Duration.ofSeconds(20));
+        write(old);
+        mount(Files.createDirectory(top.resolve("emptied")).getFileName().toString());
+        // A lease ends in that time.
+        platform.pass(Duration.ofSeconds(seed % 2 == 0 ? random.nextInt(3) : 40));
+
+        platform.running.forEach(each -> each.process.leave());
+        platform.pass(Duration.ofSeconds(10));
+        platform.crash(platform.running);
+
+        judge(platform.start(1), "");
     }
 
     /** The last voter waits for a member that never starts consensus, and loses its arbiter. */

@@ -593,7 +593,7 @@ final class TransientStorage {
 
     /** The claim itself needs no such backup, so it goes on if the write hangs. */
     private boolean saveForNext(Backup store) {
-        return await(() -> saveOnce(() -> write(store)));
+        return await(() -> saveOnce(store));
     }
 
     private boolean await(Callable<Boolean> saving) {
@@ -604,13 +604,9 @@ final class TransientStorage {
         }
     }
 
-    private Written write(Backup store) throws IOException {
-        return save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress());
-    }
-
-    private boolean saveOnce(AstrayBackup.Writer backup) {
+    private boolean saveOnce(Backup store) {
         try {
-            backup.write();
+            save(watched(), store, false, store.head().clusterId(), bytes -> writer.progress());
             return true;
         } catch (IOException e) {
             notSaved(false, FileErrors.text(e));
@@ -628,13 +624,21 @@ final class TransientStorage {
 
     /** Returns whether a claimant finds it. None looks into a folder that has no record. */
     private boolean saveBesideRecord(Backup all) throws IOException {
-        return watched().hasRecord() && saveOnce(() -> write(all));
+        return watched().hasRecord() && saveOnce(all);
     }
 
     /** An arbiter that was emptied looks like a missing mount, and must get the last writes. */
     private boolean saveAhead(Backup all) throws IOException {
-        return saveOnce(() -> ahead.saveScheduled(watched(), () -> write(all)))
-                && watched().hasRecord();
+        TransientBackups place = watched();
+        try {
+            Written written =
+                    ahead.saveScheduled(place, () -> place.save(all, all.head().clusterId(), _ -> writer.progress()));
+            logWritten(place, written, all);
+        } catch (IOException e) {
+            LOG.warn("this node stops, and has no backup beside the record yet: reason={}", FileErrors.text(e));
+            return false;
+        }
+        return place.hasRecord();
     }
 
     private boolean saveFromHeap(Callable<Boolean> saving) {
@@ -904,12 +908,16 @@ final class TransientStorage {
             throws IOException {
         Written written = all.save(last, recorded, progress);
         if (!isFinal) {
-            LOG.info(
-                    "backup written: file={} revision={}",
-                    all.locate(written.saved().file()),
-                    last.revision());
+            logWritten(all, written, last);
         }
         return written;
+    }
+
+    private static void logWritten(TransientBackups all, Written written, Backup backup) {
+        LOG.info(
+                "backup written: file={} revision={}",
+                all.locate(written.saved().file()),
+                backup.revision());
     }
 
     /**
