@@ -49,6 +49,7 @@ final class ArbiterLink implements ArbiterCalls {
     private final TransientBackups onVolume;
     private final TransientBackups onMountPoint;
     private final AstrayBackup astrayScheduled = new AstrayBackup();
+    private final AstrayBackup astrayAhead = new AstrayBackup();
     private final AstrayBackup astrayLast = new AstrayBackup();
     private long recorded;
     private long firstFinalNanos = Long.MAX_VALUE;
@@ -282,7 +283,7 @@ final class ArbiterLink implements ArbiterCalls {
     void backUp(Replica leader) {
         if (whyNoBackup.isEmpty()) {
             Backup backup = backupOf(leader.cluster, leader.core.freeze(), false);
-            AstrayBackup.Writer file = () -> write(backup, false);
+            AstrayBackup.Writer file = () -> write(backup, false, false);
             // Only the file lands late. The node writes one such backup at a time.
             save(() -> isLate ? file.write() : astrayScheduled.saveScheduled(backups(), file), stored -> {
                 if (stored != null) {
@@ -302,7 +303,17 @@ final class ArbiterLink implements ArbiterCalls {
 
     void save(Backup backup, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         firstFinalNanos = isFinal ? Math.min(firstFinalNanos, world.nowNanos()) : firstFinalNanos;
-        save(() -> astrayLast.saveLast(backups(), () -> write(backup, isFinal)), then);
+        AstrayBackup.Writer file = () -> {
+            Written written = write(backup, isFinal, true);
+            astrayAhead.giveWayTo(written, backups());
+            return written;
+        };
+        save(() -> astrayLast.saveLast(backups(), file), then);
+    }
+
+    void saveAhead(Backup backup, Consumer<@Nullable StoredBackup> then) {
+        AstrayBackup.Writer file = () -> write(backup, false, true);
+        save(() -> isLate ? file.write() : astrayAhead.saveScheduled(backups(), file), then);
     }
 
     private void save(AstrayBackup.Writer writer, Consumer<@Nullable StoredBackup> then) {
@@ -321,10 +332,10 @@ final class ArbiterLink implements ArbiterCalls {
                 why -> then.accept(null));
     }
 
-    private Written write(Backup backup, boolean isFinal) throws IOException {
+    private Written write(Backup backup, boolean isFinal, boolean isOfStop) throws IOException {
         if (lacksVolume()) {
             Written written = onMountPoint.save(backup, recorded, bytes -> {});
-            world.judge.wentAstray(written.saved().file(), node);
+            world.judge.wentAstray(written.saved().file(), node, isOfStop);
             return written;
         }
         Written written = onVolume.save(backup, bytes -> {});

@@ -273,7 +273,9 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             staying().forEach(this::kill);
             staying().forEach(this::launch);
         }
-        simulation().runUntil(nowNanos() + random.nextLong((step == 0 ? 10 : 50) * SECOND));
+        // The last voter waits with an open log for three fifths of its grace, and then tries on.
+        long most = step == 0 ? plan().graceNanos() * 7 / 10 : 50 * SECOND;
+        simulation().runUntil(nowNanos() + random.nextLong(most));
         note("arbiter", "is mounted");
         troubles.unmount(_ -> false);
         if (step == 0) {

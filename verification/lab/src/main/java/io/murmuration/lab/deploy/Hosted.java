@@ -1,5 +1,6 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.Acceptance;
@@ -107,26 +108,36 @@ final class Hosted implements LocalReplicas {
 
     @Override
     public boolean hasSaved(ReplicaFacts store) {
-        Replica own = node.replica;
-        isSaved &= savedIndex >= store.lastIndex();
-        if (own != null && !isSaving && !isSaved && node.world.nowNanos() >= saveNanos) {
-            ArbiterLink arbiter = Objects.requireNonNull(node.arbiter);
-            isSaving = true;
-            savedIndex = store.lastIndex();
-            arbiter.save(arbiter.backupOf(own.cluster, own.core.freeze(), false), false, stored -> {
-                isSaving = false;
-                isSaved = stored != null;
-                node.needsHeir &= !isSaved;
-                saveNanos = node.world.nowNanos() + 5 * DeployPlan.SECOND;
-            });
-        }
+        save(store, false);
         return isSaved;
     }
 
     @Override
     public void saveAhead(ReplicaFacts store) {
-        // Each backup of this node goes under a mount point too.
-        var _ = hasSaved(store);
+        save(store, true);
+    }
+
+    private void save(ReplicaFacts store, boolean isAhead) {
+        Replica own = node.replica;
+        isSaved &= savedIndex >= store.lastIndex();
+        if (own == null || isSaving || isSaved || (!isAhead && node.world.nowNanos() < saveNanos)) {
+            return;
+        }
+        ArbiterLink arbiter = Objects.requireNonNull(node.arbiter);
+        isSaving = true;
+        savedIndex = store.lastIndex();
+        Backup backup = arbiter.backupOf(own.cluster, own.core.freeze(), false);
+        Consumer<@Nullable StoredBackup> then = stored -> {
+            isSaving = false;
+            isSaved = stored != null;
+            node.needsHeir &= !isSaved;
+            saveNanos = node.world.nowNanos() + 5 * DeployPlan.SECOND;
+        };
+        if (isAhead) {
+            arbiter.saveAhead(backup, then);
+        } else {
+            arbiter.save(backup, false, then);
+        }
     }
 
     @Override

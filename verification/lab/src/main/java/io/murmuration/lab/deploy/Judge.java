@@ -115,7 +115,7 @@ final class Judge {
     private final Set<Bytes> givenUp = new HashSet<>();
 
     /** The backups under the mount point, each with the process that has written it. */
-    private final Map<String, Node> astray = new HashMap<>();
+    private final Map<String, Series> astray = new HashMap<>();
 
     private final Set<Long> recoveries = new HashSet<>();
 
@@ -439,14 +439,20 @@ final class Judge {
         }
     }
 
-    /** A process keeps one backup under the mount point beside the one that it writes. */
-    void wentAstray(String file, Node writer) {
+    /**
+     * A process keeps one scheduled backup under the mount point, and one of its stop, beside the
+     * one that it writes.
+     */
+    void wentAstray(String file, Node writer, boolean isOfStop) {
+        Series series = new Series(writer, isOfStop);
         long left = world.mountPoint.list("").stream()
-                .filter(each -> writer.equals(astray.get(each)))
+                .filter(each -> series.equals(astray.get(each)))
                 .count();
-        astray.put(file, writer);
+        astray.put(file, series);
         Invariant.MOUNT_POINT_LEFT.require(left <= 1, () -> writer + " leaves one backup after the other there");
     }
+
+    private record Series(Node writer, boolean isOfStop) {}
 
     /** A swap has landed under the mount point. */
     void recordedAstray(ClusterRecord record) {
