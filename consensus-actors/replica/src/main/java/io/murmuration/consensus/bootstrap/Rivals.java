@@ -50,6 +50,9 @@ final class Rivals {
     /** The version of a closed record beside which it has seen an unknown cluster; else null. */
     private @Nullable String doubtedVersion;
 
+    /** The mark that says so; 0 for none. Its place is that of no arbiter. */
+    private long doubt;
+
     /** When this node has first seen a cluster without having a record; null before that. */
     private @Nullable Long metNanos;
 
@@ -72,11 +75,10 @@ final class Rivals {
         if (record != null) {
             replaced = record.cluster == seen.cluster() ? record.formerClusters() : List.of();
             rememberMoveBack(record, seen);
-            if (record.isOver(record.cluster) && seesUnknown(record, seen.fleet())) {
-                doubtedVersion = calls.version();
-            }
+            rememberUnknown(record, seen);
             return;
         }
+        doubt = 0;
         elsewhereVersion = null;
         List<Instance> live = liveOthers(seen.fleet());
         if (live.stream().anyMatch(each -> clusterOf(each) != 0)) {
@@ -144,11 +146,23 @@ final class Rivals {
                         + " To give the later writes up, stop all new instances, and start them again";
     }
 
-    /** Members that have died count too, as gossip tells later newcomers of them. */
-    private static boolean seesUnknown(ClusterRecord record, Fleet fleet) {
-        return fleet.instances().stream()
-                .filter(each -> !each.name().equals(fleet.self()))
-                .anyMatch(each -> each.holds(clusterOf(each)) && !record.isOver(clusterOf(each)));
+    /**
+     * Notes a cluster that a closed record does not know. A member that has joined it shows that by
+     * its id. One that has only seen it shows a mark, as another node may make the claim.
+     */
+    private void rememberUnknown(ClusterRecord record, Situation seen) {
+        long closed = ArbiterMark.of(~place, record.store ^ record.cluster);
+        if (record.isOver(record.cluster)) {
+            for (Instance each : seen.fleet().instances()) {
+                boolean isUnknown = clusterOf(each) != 0 && !record.isOver(clusterOf(each));
+                if (!each.name().equals(seen.fleet().self())
+                        && (isUnknown
+                                || ArbiterMark.outdates(each.advertisement().arbiterMark(), closed))) {
+                    doubtedVersion = calls.version();
+                }
+            }
+        }
+        doubt = isDoubted() && seen.cluster() == 0 ? ArbiterMark.movedTo(closed, closed) : 0;
     }
 
     private boolean isDoubted() {
@@ -157,8 +171,8 @@ final class Rivals {
 
     /**
      * Returns the record that a claim follows. An unknown cluster may have begun empty by mistake,
-     * so a closed record is claimed. It may also have gone on from a copy of the final backup, which
-     * then lacks writes. A cluster that has come from this record has changed its version.
+     * so a closed record is claimed. It may also have gone on from a copy of the final backup,
+     * which then lacks writes. A cluster that has come from this record has changed its version.
      */
     @Nullable
     ClusterRecord former() {
@@ -180,7 +194,7 @@ final class Rivals {
 
     /** Returns the mark of a newcomer, by which later ones learn where the store has stayed. */
     long elsewhere() {
-        return elsewhere;
+        return elsewhere == 0 ? doubt : elsewhere;
     }
 
     private static boolean succeeds(long cluster, List<Instance> members) {

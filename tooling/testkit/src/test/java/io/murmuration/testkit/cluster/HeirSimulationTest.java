@@ -198,15 +198,7 @@ class HeirSimulationTest {
         platform.await(moved.coordination.kv().put("later", "lost"));
         platform.pass(Duration.ofSeconds(10));
 
-        Instance first = startMember();
-        platform.crash(List.of(moved));
-        platform.pass(Duration.ofMillis(random.nextInt(3_000)));
-        List<Instance> back = new ArrayList<>(platform.launch(random.nextInt(3), ""));
-        // A later newcomer may claim the record, and knows the other cluster only from gossip.
-        platform.pass(back.isEmpty() ? Duration.ZERO : Duration.ofSeconds(random.nextInt(4)));
-        back.add(first);
-        platform.await(first.process.join());
-        write(first);
+        Instance first = replaceAfterCrash(moved, seed % 3);
 
         CompletableFuture<?> lock =
                 first.coordination.locks().lock("stock").acquireAsync().toCompletableFuture();
@@ -214,8 +206,31 @@ class HeirSimulationTest {
         assertThat(lock).as(story).isNotDone();
         assertThat(lossAt(first)).as(story).contains("another arbiter");
         platform.await(lock);
-        judge(back, "");
+        judge(List.of(first), "");
         assertThat(lossAt(platform.running.getFirst())).as(story).isEmpty();
+    }
+
+    /** Returns a ready instance. The one that has seen the lost one need not make the claim. */
+    private Instance replaceAfterCrash(Instance lost, long way) {
+        Instance witness = startMember();
+        if (way == 0) {
+            // It stops beside the record of another store, and stays a member.
+            witness.coordination.start();
+            awaitMember(
+                    witness,
+                    each -> each.name().equals(witness.name())
+                            && each.advertisement().replicaId() != 0);
+        }
+        platform.crash(List.of(lost));
+        witness.coordination.start();
+        platform.pass(way == 0 ? CLAIM : Duration.ofSeconds(1 + random.nextInt(3)));
+        // The lowest name claims first.
+        Instance next = way == 1
+                ? platform.restart(lost, new MemoryDirectory(lost.name()))
+                : platform.launch(1 + random.nextInt(2), "").getFirst();
+        platform.await(next.joined);
+        write(next);
+        return next;
     }
 
     private void copyTo(Path other, boolean isImport) throws IOException {
