@@ -190,7 +190,7 @@ public final class HandoverCore {
     /** A leader that can write backups usually shows that within this time. */
     private static final long HEIR_NANOS = 3_000_000_000L;
 
-    private static final String NO_HEIR = "no heir has shown that it can write backups, so this node writes one";
+    private static final String NO_HEIR = "no heir has shown that it can write backups, so this node tries to";
 
     private static final String OUTAGE = "the arbiter is away, so this last voter waits for it or for an heir";
 
@@ -366,6 +366,7 @@ public final class HandoverCore {
         private final Replica replica;
         private final boolean isStore;
         private final Departure departure;
+        private final long beganNanos;
         private Duration answer = ANSWER;
         private String reason = "";
         private String told = "";
@@ -380,6 +381,7 @@ public final class HandoverCore {
             this.replicas = replicas;
             this.replica = replica;
             this.isStore = isStore;
+            beganNanos = now;
             backupNanos = now;
             // The store's last voter may have the same time limit, and must still take the log.
             long until = isStore ? untilNanos : untilNanos - patienceNanos / PART_FOR_PARKING;
@@ -425,6 +427,9 @@ public final class HandoverCore {
             }
             answer = slow ? SLOW_ANSWER : status == null ? ANSWER : answer;
             Step step = status == null ? departure.unanswered(now) : next(status, view, paused, now);
+            if (mayHaveOnlyCopy(status, now)) {
+                beginBackup(now);
+            }
             switch (step.deed()) {
                 case NOTHING -> relieved(now);
                 case ALONE -> alone(now);
@@ -432,19 +437,22 @@ public final class HandoverCore {
                 case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
                 case REMOVE -> remove(step.replica(), status != null && status.leader() == step.replica());
                 case ASK, WAIT -> {
-                    tell(departure.why(), now);
-                    if (departure.awaitsMember() || mayHaveOnlyCopy(status)) {
+                    if (awaited && departure.awaitsMember()) {
                         beginBackup(now);
                     }
+                    tell(departure.why(), now);
                     lookLater();
                 }
             }
         }
 
-        /** An arbiter without its record may have been emptied. A leader saves for all replicas. */
-        private boolean mayHaveOnlyCopy(@Nullable GroupStatus status) {
+        /**
+         * An arbiter without its record may have been emptied. A leader saves for all replicas,
+         * also while code of the application still runs. A quick handover leaves that to the heir.
+         */
+        private boolean mayHaveOnlyCopy(@Nullable GroupStatus status, long now) {
             return isStore
-                    && !told.isEmpty()
+                    && now - beganNanos >= TOLD_AFTER_NANOS
                     && (status == null || status.leader() == replica.own().get().id())
                     && node.missesRecord();
         }
@@ -510,7 +518,7 @@ public final class HandoverCore {
 
         /** A wait that the platform may cut short must not keep the writes from the arbiter. */
         private void beginBackup(long now) {
-            if (awaited && now - backupNanos >= 0 && node.canSave()) {
+            if (now - backupNanos >= 0 && node.canSave()) {
                 backupNanos = now + BACKUP_NANOS;
                 node.saveAhead();
             }
@@ -576,7 +584,7 @@ public final class HandoverCore {
             } else if (awaitsArbiter(now)) {
                 tell(OUTAGE, now);
                 if (told.equals(OUTAGE)) {
-                    // It may take backups although its record is locked or deleted, or it is empty.
+                    // It may take backups although its record is locked.
                     beginBackup(now);
                 }
                 lookLater();

@@ -79,6 +79,20 @@ class HandoverCoreTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, 3", "false, 0"})
+    void itSavesWhileItsWorkersRunIfItsRecordIsMissing(boolean isMissing, int backups) {
+        Leaver leaver = new Leaver(true, 0, 0);
+        leaver.missesRecord = isMissing;
+        new HandoverCore(leaver, new Goal(3, SECOND, true, List.of()), Duration.ofSeconds(24)).begin(0);
+
+        while (leaver.now < 12 * SECOND) {
+            leaver.due.remove().run();
+        }
+
+        assertThat(leaver.backups).isEqualTo(backups);
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, true", "8, true", "9, false"})
     void itSavesAGroupUnlessItsHeirHasEachEntry(long indexOfHeir, boolean saves) {
         Relieved leaver = new Relieved(indexOfHeir);
@@ -117,11 +131,6 @@ class HandoverCoreTest {
         }
 
         @Override
-        public boolean canSave() {
-            return true;
-        }
-
-        @Override
         public long termOfHeirAfter(long index) {
             return 2;
         }
@@ -147,6 +156,8 @@ class HandoverCoreTest {
         private final TreeMap<String, Member> members = new TreeMap<>();
         private long now;
         private boolean keepsVote;
+        private boolean missesRecord;
+        private int backups;
         private String ended = "";
 
         Leaver(boolean hasArbiter, long storeSecond, long otherSecond) {
@@ -240,6 +251,21 @@ class HandoverCoreTest {
         @Override
         public boolean hasArbiter() {
             return hasArbiter;
+        }
+
+        @Override
+        public boolean canSave() {
+            return hasArbiter;
+        }
+
+        @Override
+        public boolean missesRecord() {
+            return missesRecord;
+        }
+
+        @Override
+        public void saveAhead() {
+            backups++;
         }
 
         @Override

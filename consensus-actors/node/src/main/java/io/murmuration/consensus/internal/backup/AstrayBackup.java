@@ -40,8 +40,8 @@ public final class AstrayBackup {
         astray = written;
         backups.deleteSurplus(known == null ? written : written.replacing(known.saved()));
         throw new IOException(backups.locate(written.saved().file()) + " was written, but the record is missing there."
-                + " Restore the record. If a volume is away, mount it, and delete this file from beneath it when the"
-                + " volume has a later backup");
+                + " Restore the record. If a volume is away, mount it, and delete this file from beneath it, unless"
+                + " the next cluster warns of lost writes: it may have those");
     }
 
     /** Deletes the backup that is astray, as a later one of another series lies in its place. */
