@@ -30,6 +30,8 @@ public final class ArbiterMark {
     private static final long STORE_DETAIL = 0xffff_0000L;
     private static final long PLACE_DETAIL = 0xffff_0000_0000L;
 
+    private static final int NOWHERE = 0x5a17_c0de;
+
     private ArbiterMark() {}
 
     /** Returns the mark of a node that knows of a record in this place. */
@@ -55,6 +57,16 @@ public final class ArbiterMark {
     /** Returns whether a mark says so of this record. Without details, it may mean another. */
     static boolean outdates(long mark, long own) {
         return (mark & PLACE) != 0 && (mark & (STORE | AWAY)) == AWAY && agree(mark, own, 0, STORE_DETAIL);
+    }
+
+    /** Returns the mark of a node that doubts this closed record. It names no arbiter. */
+    static long doubting(long store, long cluster) {
+        long closed = of(NOWHERE, store ^ cluster);
+        return movedTo(closed, closed);
+    }
+
+    static boolean isDoubting(long mark) {
+        return (mark & (STORE | AWAY)) == AWAY && haveSamePlace(mark, of(NOWHERE));
     }
 
     /** No field is 0, which stands for a missing one. */

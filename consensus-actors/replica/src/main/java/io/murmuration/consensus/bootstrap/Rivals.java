@@ -50,7 +50,7 @@ final class Rivals {
     /** The version of a closed record beside which it has seen an unknown cluster; else null. */
     private @Nullable String doubtedVersion;
 
-    /** The mark that says so; 0 for none. Its place is that of no arbiter. */
+    /** The mark that says so; 0 for none. */
     private long doubt;
 
     /** When this node has first seen a cluster without having a record; null before that. */
@@ -97,7 +97,7 @@ final class Rivals {
             long mark = each.advertisement().arbiterMark();
             // A member that waits for a record here knows of one in a place that it does not name.
             long shown = mark == ArbiterMark.FREE ? mark : ArbiterMark.placeOf(mark);
-            elsewhere = shown != 0 && !isHere(shown) ? shown : elsewhere;
+            elsewhere = shown != 0 && !isHere(shown) && !ArbiterMark.isDoubting(mark) ? shown : elsewhere;
         }
     }
 
@@ -124,7 +124,9 @@ final class Rivals {
                     && (cluster == record.cluster || cluster == seen.cluster());
             if (findsRecord && ArbiterMark.haveSameStore(mark, own)) {
                 return;
-            } else if ((findsRecord || ArbiterMark.outdates(mark, own)) && !isHere(mark)) {
+            } else if ((findsRecord || ArbiterMark.outdates(mark, own))
+                    && !isHere(mark)
+                    && !ArbiterMark.isDoubting(mark)) {
                 shown = ArbiterMark.movedTo(mark, own);
             }
         }
@@ -151,7 +153,7 @@ final class Rivals {
      * its id. One that has only seen it shows a mark, as another node may make the claim.
      */
     private void rememberUnknown(ClusterRecord record, Situation seen) {
-        long closed = ArbiterMark.of(~place, record.store ^ record.cluster);
+        long closed = ArbiterMark.doubting(record.store, record.cluster);
         if (record.isOver(record.cluster)) {
             for (Instance each : seen.fleet().instances()) {
                 boolean isUnknown = clusterOf(each) != 0 && !record.isOver(clusterOf(each));
@@ -162,7 +164,7 @@ final class Rivals {
                 }
             }
         }
-        doubt = isDoubted() && seen.cluster() == 0 ? ArbiterMark.movedTo(closed, closed) : 0;
+        doubt = isDoubted() && seen.cluster() == 0 ? closed : 0;
     }
 
     private boolean isDoubted() {

@@ -38,6 +38,8 @@ class HeirSimulationTest {
     /** In this time, a new instance claims a store whose leader has gone. */
     private static final Duration CLAIM = Duration.ofSeconds(45);
 
+    private static final String IMPORT = "murmuration-test.import.backup";
+
     @TempDir
     private Path top;
 
@@ -210,6 +212,37 @@ class HeirSimulationTest {
         assertThat(lossAt(platform.running.getFirst())).as(story).isEmpty();
     }
 
+    /** The operator brings the store back while newcomers that doubt their record still wait. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aDoubtAboutAClosedRecordKeepsNobodyFromAnImport(long seed) throws IOException {
+        begin(seed, "5 s");
+        platform.stop(List.of(startAndWrite("")));
+        copyTo(top.resolve("other"), true);
+        Instance moved = startAndWrite(arbiter("other"));
+        platform.pass(Duration.ofSeconds(10));
+        String three = "murmuration.consensus.expect = 3";
+        platform.startsConsensus = false;
+        List<Instance> back = new ArrayList<>(platform.launch(2, three));
+        platform.startsConsensus = true;
+        back.forEach(each -> platform.await(each.joined));
+        platform.pass(Duration.ofSeconds(2));
+        platform.crash(List.of(moved));
+        back.forEach(each -> each.coordination.start());
+        platform.pass(CLAIM.multipliedBy(2));
+
+        Files.copy(
+                backupsIn("other").reversed().stream()
+                        .filter(each -> !each.endsWith(IMPORT))
+                        .findFirst()
+                        .orElseThrow(),
+                Files.createDirectory(top.resolve("mended")).resolve(IMPORT));
+        mount("mended");
+        back.addAll(platform.start(1, three));
+
+        judge(back, "");
+    }
+
     /** Returns a ready instance. The one that has seen the lost one need not make the claim. */
     private Instance replaceAfterCrash(Instance lost, long way) {
         Instance witness = startMember();
@@ -237,7 +270,7 @@ class HeirSimulationTest {
         Path volume = top.resolve("volume");
         if (isImport) {
             Path last = backupsIn("volume").getLast();
-            Files.copy(last, Files.createDirectory(other).resolve("murmuration-test.import.backup"));
+            Files.copy(last, Files.createDirectory(other).resolve(IMPORT));
             return;
         }
         try (Stream<Path> files = Files.walk(volume)) {
@@ -364,7 +397,9 @@ class HeirSimulationTest {
         // A lease ends in that time.
         platform.pass(Duration.ofSeconds(seed % 2 == 0 ? random.nextInt(3) : 40));
 
-        platform.running.forEach(each -> each.process.leave());
+        for (Instance each : platform.running) {
+            var _ = each.process.leave();
+        }
         platform.pass(Duration.ofSeconds(10));
         platform.crash(platform.running);
 
